@@ -23,6 +23,7 @@ export type RunRequest = {
   readonly model: string;
   readonly system: System;
   readonly driver: AnyDriver;
+  /** What the system promises and what the run requires, such as the time to recover. */
   readonly terms: PlanTerms;
   readonly needs: ReadonlySet<Capability>;
   readonly faults: ReadonlyMap<string, Fault>;
@@ -30,6 +31,7 @@ export type RunRequest = {
   readonly bug: BugInfo | null;
   /** The absolute path of an existing, empty folder. */
   readonly runDir: string;
+  /** The shell command that reproduces the run. */
   readonly repeat: string;
   /** For `explore`: the command that tries these pairs again. */
   readonly repeatPairs?: (names: readonly string[]) => string;
@@ -54,7 +56,7 @@ export type RunRequest = {
   readonly onProgress: (line: string) => void;
   /** Receives one line for each violation that is detected while the run is in progress. */
   readonly onViolation: (line: string) => void;
-  /** Asked when the live check proves an anomaly during the load. Absent: the run continues. */
+  /** Asked when the live check proves an anomaly during the load, and again after `undecided`. Absent: the run continues. */
   readonly shouldStop?: (() => boolean | "undecided") | undefined;
   /** Called when the machine has stalled a node or the clients. */
   readonly onStall?: (() => void) | undefined;

@@ -9,6 +9,8 @@ import { copySystem } from "../../systems/archive/copy-system.ts";
 import { checksFolder } from "../../systems/archive/stored-checks.ts";
 import { trustRun } from "../../systems/archive/trusted-runs.ts";
 
+// A run's folder gets copies of the user's custom checks and faults, so that the run can be repeated after the originals change.
+
 /** Copies the files of the custom checks into a run's folder. Returns the workload with the paths of the copies. */
 export async function keepChecks(workload: Workload, runDir: string): Promise<Workload> {
   const custom = workload.check

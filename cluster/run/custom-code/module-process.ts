@@ -56,7 +56,8 @@ function checkModel(
     init: () => frozen(own.init()),
     step: (state, operation) => frozen(checkedStep(own, state, operation)),
   };
-  // Pairing keeps only built-in rejections, so the model's own rejections pass through it under such a name.
+  // Pairing drops failed operations, except for built-in rejections such as a lock's `held`. The model's own rejections borrow
+  // that name, and get their real error back afterwards.
   const ops = lines.map((op) =>
     op.type === "fail" && rejections.includes(op.error ?? "") ? { ...op, error: "held" } : op,
   );

@@ -16,6 +16,8 @@ import { malformed, readResult } from "./read-result.ts";
 import { type ProcessEnd, type ProcessJob, runProcess } from "./run-process.ts";
 import type { ModuleReply } from "./serve-module.ts";
 
+// Runs a user's model, checker, program or `rule` on a history, and turns its reply or its failure into a check's result.
+
 /** What Node.js, Python, Go, Java, Rust and C++ print. V8's stack trace may displace its message, but has `OOM`. */
 const outOfMemory =
   /out of memory|::\w*OOM|OutOfMemory|invalid size error|MemoryError|memory allocation of|bad_alloc/;

@@ -47,8 +47,8 @@ export async function findingInPrefix(
 }
 
 /**
- * Writes a missing `result.json`, from which `--resume` rebuilds the run's report. The space comes from the
- * campaign's reports, which can be rebuilt too, and then from the messages between the nodes.
+ * Writes a missing `result.json`, from which `--resume` rebuilds the run's report. To make space, it deletes the reports of the
+ * campaign in `folder`, which can be rebuilt too, and then the messages between the nodes.
  */
 export async function keepResult(folder: string, runDir: string, result: RunResult): Promise<void> {
   if (existsSync(join(runDir, "result.json"))) return;

@@ -14,6 +14,7 @@ import { saveStarts } from "./saved/saved-starts.ts";
 import { untilHealthy } from "./stages/await-health.ts";
 import { whileAllLive } from "./stages/ended-early.ts";
 
+/** One start of the system with fresh data. */
 export type Boot = { readonly cluster: Cluster; readonly env: ClientEnv };
 
 /** The clusters of a run, one at a time. Only an exploration boots more than once. All their clocks count from the first boot. */
@@ -24,7 +25,7 @@ export class Boots {
   count = 0;
   /** Whether the call proxy has failed a connection that needs untouched TLS. */
   hasFailedTls = false;
-  /** For all later boots. */
+  /** Whether later boots let TLS connections through the call proxy untouched. `with-cluster.ts` sets it after such a failure. */
   passesTls = false;
   readonly #request: RunRequest;
   readonly #driver: Driver;
@@ -115,7 +116,10 @@ export class Boots {
     await saveStarts(runDir, cluster.starts ?? [], system.source?.variables).catch(() => undefined);
   }
 
-  /** Removes the current cluster, or leaves it running if requested. The errors of all boots are returned, never thrown. */
+  /**
+   * Removes the current cluster, or leaves it running for `--keep`. `--keep failed` applies only if `isFound`, which means that
+   * the verdict is `invalid`. A second Ctrl-C overrides both. The errors of all boots are returned, never thrown.
+   */
   async end(isFound: boolean): Promise<string[]> {
     const { keep, abortSignal, onKept } = this.#request;
     const isKept = keep === "always" || (keep === "failed" && isFound);

@@ -54,6 +54,7 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
     request.onStall?.();
   });
   const { trials } = request.workload;
+  // A workload with `trials` is a run of `explore`, whose trials replace the load and the nemesis's schedule.
   const roles = trials ? undefined : recordRoles(options, actors, cluster.control);
   const loggedStates = watchStates(actors.events, request.terms.states);
   let extension: Extension = {};

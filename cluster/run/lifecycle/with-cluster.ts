@@ -50,7 +50,11 @@ export async function withCluster(request: RunRequest, driver: Driver): Promise<
   }
 }
 
-/** The proxy cannot know in advance that a client insists on TLS. An application that does gets a second boot, in which TLS passes. */
+/**
+ * Boots and prepares the cluster. A crash or wrong data in the preflight check is returned, because it is a finding. The call
+ * proxy, which reads the calls between an application's services, cannot know in advance that a client insists on TLS. Such an
+ * application gets a second boot, in which TLS passes untouched.
+ */
 async function start(
   request: RunRequest,
   boots: Boots,

@@ -102,6 +102,8 @@ export function planRun(options: {
   const bug = flags.bug === undefined ? null : findBug(system, flags.bug);
   checkTriggers(resolved, system, source, driver);
   if (healsMajority(workload)) checkMajorityHeal(system, driver, source);
+  // The live check may stop a run at its first anomaly only if Whitewater chose the faults, or if it repeats a run that stopped
+  // so.
   const mayStop = !isRequested || options.repeatsEarlyStop === true;
   const keepGoing = mayStop && flags.keepGoing === true;
   const { environment } = system.source ?? {};

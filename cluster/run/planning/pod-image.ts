@@ -8,6 +8,8 @@ import {
 } from "../../interfaces/kubernetes.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 
+// Applies `--image` to a system on Kubernetes.
+
 type Container = { readonly name: string; image: string };
 type PodTemplate = {
   readonly metadata?: KubernetesObject["metadata"];

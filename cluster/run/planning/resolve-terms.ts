@@ -11,6 +11,8 @@ import type { PlanTerms } from "../verdict/run-terms.ts";
 import { topologyOf } from "./node-names.ts";
 import { whyNot } from "./supported-faults.ts";
 
+// A run's terms are what the system promises and what the run requires, such as the time to recover. They are not election terms.
+
 type Plan = Pick<RunRequest, "system" | "driver" | "workload">;
 
 /** The terms that hold on every driver. Only planning calls this: everything else reads the plan's `terms`. */
@@ -18,6 +20,7 @@ export function systemTermsOf(plan: Omit<Plan, "driver">): PlanTerms {
   const { system, workload } = plan;
   const { commandChecks, effectRoutes = [] } = system;
   const topology = topologyOf(plan);
+  // A hosted system is a user's program, such as a Maelstrom node. `atlas` is `faultLimits` in a workload.
   const hasOwnChecks = hostedOf(system) !== undefined;
   const isBeyond = schedulesOf(workload.nemesis).some(({ atlas }) => atlas === "beyond");
   return {

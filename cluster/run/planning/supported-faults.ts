@@ -14,6 +14,9 @@ import { nodeNames } from "../../interfaces/topology.ts";
 import type { RunRequest } from "../run-request.ts";
 import { topologyOf } from "./node-names.ts";
 
+// Decides which faults a driver and a system support, for the error before a run and for `--skip-unsupported`. Each fault `needs`
+// a capability. `orders` are the admin commands of a built-in system, and `written-orders` those of a system file.
+
 type Run = Pick<RunRequest, "driver" | "system" | "faults">;
 
 /** Keyed by the name of a fault, or of a variant such as `disk (kind: rot)`. */

@@ -35,7 +35,8 @@ export async function resultOf(
   const undecided = [...pairs, ...faults].flatMap(({ name, status }) =>
     status === "undecided" ? name : [],
   );
-  // The command cannot name a campaign's part or its order, so it might never reach the undecided trial.
+  // The reproduce command of an exploration names pairs of requests. For a campaign, it names all broken pairs, or else the first
+  // undecided one: without the campaign's part and order, it might never reach that trial.
   const ofCampaign = broken[0] ? broken : undecided.slice(0, 1);
   const repeated = plan.repeatsAllFindings ? ofCampaign : findings.slice(0, 1).map(repeatedBy);
   return {

@@ -4,7 +4,9 @@ import { messageOf } from "porcupine-ts/internal";
 import { assertionFolder } from "../../../interfaces/assertions.ts";
 import type { SourcedRecord } from "../../verdict/checks/check-assertions.ts";
 
-/** The records that the driver saved in the run's folder. If they cannot be read, one record says so. */
+/**
+ * What the system's own assertions (Antithesis SDK) reported, as the driver saved it. If that is unreadable, one record says so.
+ */
 export function readAssertions(runDir: string): Promise<SourcedRecord[]> {
   return readRecords(runDir).catch((error: unknown) => [
     { source: "the system", mono: 0, kind: "lost", message: messageOf(error) },

@@ -4,6 +4,9 @@ import { isMap, isSeq, parseDocument } from "yaml";
 import type { ClaimRun } from "../../verdict/claims/family.ts";
 import { begunEpisodes } from "../../verdict/claims/situations.ts";
 
+// A search runs short sequences of faults, called episodes, on one start of the system, called a boot. Each boot is one run. It
+// saves its episodes and the patterns of its log lines, from which the campaign measures the search's progress.
+
 const fileName = "episodes.json";
 
 /** The content of that file. */

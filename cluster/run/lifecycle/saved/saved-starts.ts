@@ -28,6 +28,7 @@ export async function saveStarts(
     const isScript = words.length === 3 && words[0] === "sh" && words[1] === "-c";
     const lines = [
       ...Object.entries(env).map(([name, value]) => {
+        // A password that is also a name, such as `postgres`, is hidden only in its own variable, to keep the command readable.
         const isPassword = isName(value) && named.some(([one]) => one === name);
         return `export ${name}=${quote(isPassword ? "***" : value)}`;
       }),

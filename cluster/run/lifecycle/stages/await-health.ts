@@ -138,7 +138,7 @@ function isHealthy(probes: readonly StatusProbe[]): boolean {
   return probes.every(({ kind }) => kind === "answers") && leaderless(probes).length === 0;
 }
 
-/** The names of the electorates whose nodes report roles, but no leader. */
+/** The shards and roles whose nodes report their state, but no leader. The empty name stands for the rest of the cluster. */
 export function leaderless(probes: readonly StatusProbe[]): string[] {
   const roles = probes.flatMap(
     (probe) => (probe.kind === "answers" && rolesIn("", probe.status)) || [],
@@ -163,6 +163,7 @@ function unhealthy(
   return new ClusterError("E_NODE_UNHEALTHY", located, { waitedMs: withinMs });
 }
 
+/** Whether the probe says that waiting longer is pointless. */
 function isFinal(probe: StatusProbe): boolean {
   return probe.kind === "refused" && probe.isFinal === true;
 }

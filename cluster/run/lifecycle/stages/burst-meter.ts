@@ -1,7 +1,7 @@
 import type { Op } from "porcupine-ts";
 import { isReadOnly, isServed } from "porcupine-ts/internal";
 
-/** What the clients did in one period of load. */
+/** What the clients did in one short period of load, from which `fit-rate.ts` measures the rate that the system sustains. */
 export type Burst = {
   readonly sent: number;
   readonly served: number;

@@ -34,6 +34,7 @@ import { clientOpener, type Replicas, replicasOf } from "./open-clients.ts";
 
 /** The clients and the nemesis, which share one history recorder. */
 export type ClientsAndNemesis = Followers & {
+  /** Runs the clients. */
   readonly interpreter: Interpreter;
   /** Present if a suite sends the requests. */
   readonly suite?: SuiteLoad | undefined;
@@ -44,6 +45,7 @@ export type ClientsAndNemesis = Followers & {
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
   readonly events: EventSource;
+  /** Works out from the history which nodes lead. */
   readonly leadership: Leadership;
   /** How soon the system must serve requests after all faults are healed. */
   readonly recoveryMs: number;
@@ -65,7 +67,7 @@ type Options = SimulatedEnvs & {
   readonly journal: Journal;
 };
 
-/** Creates the clients and the nemesis. The caller starts the clients, and the nemesis of an application. Any other starts immediately. */
+/** Creates the clients and the nemesis. The caller starts the clients. The nemesis starts immediately, unless it is held. */
 export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
   const { context, control, env, nemesisEnv = env } = options;
   const { workload, system, seed, terms } = context;
@@ -78,6 +80,7 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
     failure.error = error;
     interpreter.stop();
   };
+  // The roster tracks the members of a cluster whose nodes can join and leave.
   const roster = control.members && new Roster(control.nodes, topology);
   const { status } = requestsOf(system, options.eventsEnv ?? env);
   const { entry = control.nodes } = topology;
@@ -117,6 +120,7 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
   if (workload.groups?.some(followsRole)) events.onLeader(interpreter.setLeader);
   roster?.onServingChange(entry, interpreter.reopenClients);
   const nemesis = new Nemesis({
+    // A held nemesis injects nothing until its `start` is called, after the warm-up or the measurement of the rate.
     isHeld: terms.hasWarmUp || terms.fitsRate === true,
     roster,
     events,
@@ -136,6 +140,7 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
     rng: rng.fork("nemesis"),
     control,
     topology,
+    // An electorate is a set of nodes with one leader, such as a shard. A seat is the position of that leader.
     electorates: () => roster?.electorates(leadership.seats()) ?? leadership.seats(),
     clock: env.clock,
     ...requestsOf(system, nemesisEnv, options.runOrder),

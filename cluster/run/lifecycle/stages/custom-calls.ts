@@ -20,8 +20,9 @@ import type { RunTerms } from "../../verdict/run-terms.ts";
 const lookupTimeoutMinMs = 2000;
 
 /**
- * A run's generator, with the retries, retired keys and lookups of custom calls. `push` takes each line of the history. It ends
- * the run with an `InputError` if a login is refused before the first fault.
+ * A run's generator of operations, with what the custom operations of a system file need: retries, new keys around faults, and
+ * the lookups that check `eventually`. `push` takes each line of the history. It ends the run with an `InputError` if a login is
+ * refused before the first fault.
  */
 export function createCustomCalls(
   context: { workload: Workload; system: System; model: string; seed: number; terms: RunTerms },

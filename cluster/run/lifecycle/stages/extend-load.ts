@@ -10,6 +10,9 @@ import { isStarved } from "../../verdict/explain/overload.ts";
 import type { RunTerms } from "../../verdict/run-terms.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
 
+// A run is starved if this machine was short of CPU. So that it does not end as `vacuous`, it gets extra rounds, each of which
+// repeats the load and the fault schedule.
+
 /** No round starts after this many, or after the extension has lasted this long. */
 const limits = { rounds: 10, ms: 300_000 };
 const pollMs = 100;
@@ -106,6 +109,7 @@ function isExtensible({ workload, isDurationFixed }: Terms): boolean {
   );
 }
 
+/** Whether more load can help: some claim has too little evidence, and none has missed an event for good. */
 function lacksOnlyEvidence(options: Options, load: Load): boolean {
   // A second loss of data could exceed what the system promises.
   if (load.records.some(({ effect }) => lastingOf(effect) !== null)) return false;

@@ -8,6 +8,9 @@ import { failedRestarts } from "../../verdict/checks/failed-restarts.ts";
 import { pollMs, watchCatchUp } from "./pending-work.ts";
 import type { StagesOptions } from "./stages-options.ts";
 
+// The waits after the last heal, which decide whether the system serves requests again within `timeouts.recovery`. `heldWrites`
+// means that writes were held back while the replicas were compared, so that the run could not test them in time.
+
 export type Service = Pick<EndOfRun, "isServing" | "unwritten" | "heldWrites">;
 
 /** Writes would repair what the last fault left. Returns the outcome if the final reads must come before any write. */

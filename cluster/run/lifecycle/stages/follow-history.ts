@@ -18,7 +18,7 @@ import { LogTemplates } from "../watch/log-templates.ts";
 import { BurstMeter } from "./burst-meter.ts";
 import type { createCustomCalls } from "./custom-calls.ts";
 
-/** The observers that the stages of a run consult. */
+/** The observers that follow the history line by line, and that the stages of a run consult. */
 export type Followers = {
   /** Present if a stand-in has a route to check. */
   readonly effects?: Effects | undefined;

@@ -8,6 +8,10 @@ const probeTimeoutMs = 500;
 /** An admin command may wait for a commit or for a new leader. */
 const orderTimeoutMs = 1000;
 
+/**
+ * The requests that the nemesis sends to nodes. An order is an admin command: `order` sends one through the system's own code,
+ * and `runOrder` runs one by its name.
+ */
 export function requestsOf(
   system: RunContext["system"],
   env: ClientEnv,

@@ -11,6 +11,7 @@ import type { Client, Invocation } from "../../../interfaces/system.ts";
 import type { RunContext } from "../../run-request.ts";
 import { openObserved } from "../watch/observe-client.ts";
 
+/** Returns the function that opens each client of the load. A planted client bug replaces the system's own client. */
 export function clientOpener(
   { workload, model, system, bug, seed }: RunContext,
   envOf: (process: number) => ClientEnv,
@@ -39,6 +40,7 @@ export type Replicas = {
   push(op: Op): void;
 };
 
+/** Lets a run read each replica directly, to see whether it has caught up. Undefined unless a check lets the replicas lag. */
 export function replicasOf(
   { workload: { check, timeoutMs }, system, model }: RunContext,
   env: ClientEnv,

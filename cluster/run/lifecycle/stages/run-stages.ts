@@ -71,6 +71,7 @@ function runFromLoad(
   const { actors, workload, clock, isOver, onProgress, extendLoad = (next) => next() } = options;
   const { interpreter, nemesis, recorder, recoveryMs } = actors;
   const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
+  // A fault that lasts until the end may leave the replicas different, so they are compared before any further write.
   const mayDiverge = actors.replicas && workload.nemesis.faults.at(-1)?.until === "end";
   let endSettling: (() => void) | undefined;
   let isLoading = true;
@@ -88,6 +89,7 @@ function runFromLoad(
     const records = nemesis.records();
     const healedAt = Math.round(clock.now());
     const recovery = new Deadline(options.clock, recoveryMs);
+    // Service is owed if the system must serve requests, which it need not after faults that exceed what it survives.
     const isOwed =
       !nemesis.roster?.isChanging && owesService({ ...options.terms, workload }, records);
     const excuse = isOwed ? (whatIsUnhealed(records) ?? undefined) : beyondPromise;

@@ -35,7 +35,9 @@ export async function runUntilEnd(
   const { request, cluster, env } = options;
   const { workload, drainSignal } = request;
   const onProgress = withTimestamps(env.clock, request.onProgress);
+  /** Whether too few nodes are left to serve requests. */
   let isDeserted = false;
+  /** The nodes that crash again whenever they start. */
   let looping: readonly NodeName[] = [];
   const isOver = (): boolean =>
     drainSignal.aborted || isDeserted || exits.some(({ blame }) => blame === "host");
@@ -217,6 +219,7 @@ export function demandOfIntactNodes(
 ): void {
   const damaged = [...damagedNodes(nemesis.records())];
   const { topology } = terms;
+  // A seat is the position of one leader, such as that of a shard. Each must keep a quorum without the damaged nodes.
   const seats = nemesis.roster?.electorates(leadership.seats()) ?? leadership.seats();
   const excused = tolerates(withShards(topology, seats), damaged) ? damaged : [];
   const core = membersOf(topology).filter((node) => !excused.includes(node));

@@ -1,5 +1,6 @@
-// One status response proves little. A node that starts may not have loaded its term yet, and a new leader may report its role
-// before its term. So a report counts only if the node is ready, and repeats it in a later probe.
+// Collects the election terms that nodes report, for the `terms` check. One status response proves little: a node that starts may
+// not have loaded its term yet, and a new leader may report its role before its term. So a report counts only if the node is
+// ready, and repeats it in a later probe.
 
 import { electorateName, type RoleReport } from "porcupine-ts/internal";
 import type { RunValues } from "../../../../workloads/src/clients/run-lines.ts";

@@ -93,7 +93,10 @@ function watchPrefixes({ workload, checkPrefix, onAnomaly }: LiveCheckOptions): 
   return () => timers.forEach(clearTimeout);
 }
 
-/** Reports every anomaly, and lets the request decide whether the first one stops the load. */
+/**
+ * Reports every anomaly, and lets the request decide whether the first one stops the load. It asks again while the nemesis is
+ * held for the warm-up, and while a campaign on another thread has not decided.
+ */
 export function stopOnAnomaly(
   { onViolation, shouldStop }: Pick<RunRequest, "onViolation" | "shouldStop">,
   clock: Clock,

@@ -8,6 +8,8 @@ import type {
   OpenClient,
 } from "../../../interfaces/system.ts";
 
+// Only requests through `env.requester` are observed, which is how the clients of built-in systems send them.
+
 /** Models whose operations consist of several requests: reads of a key, and puts that depend on them. */
 const locks: ReadonlySet<string> = new Set(["mutex", "fenced-lock"]);
 

@@ -3,14 +3,18 @@ import type { Clock } from "../../../interfaces/node-env.ts";
 import type { ProtocolTrigger } from "../../../interfaces/run-events.ts";
 import type { Rng } from "../../../interfaces/utilities/rng.ts";
 
+// A trigger starts a fault when something happens. A protocol event is a step of a simulated node, such as a vote. Each kind of
+// event gains one credit per period. An event spends a third of that kind's credit, and fires with the spent amount as its
+// chance.
+
 /** An event spends only this part of its kind's credit, so that the later events of a burst get turns too. */
 const spent = 1 / 3;
 /** Keeps the chance at one half or less, so that not all entries react to the same rare event. */
 const creditMax = 1.5;
 
 /**
- * Decides which protocol events fire a trigger. Each kind earns one turn per period, however often it happens, because a
- * uniform sample would be nearly all heartbeats.
+ * Returns a function that says whether an event fires the trigger. Each kind fires at most about once per period, however often
+ * it happens, because a uniform sample would be nearly all heartbeats.
  */
 export function sampleEvents(
   trigger: ProtocolTrigger,

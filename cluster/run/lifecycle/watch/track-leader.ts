@@ -22,7 +22,10 @@ export function trackLeader(): (report: RoleReport) => NodeName | null {
   };
 }
 
-/** Returns a function that takes the same changes, and says whether each is a promotion. Terms of different shards cannot be compared. */
+/**
+ * Returns a function that takes the same changes, and says whether a follower has become the leader of its shard or role. It
+ * ignores terms, because those of different shards cannot be compared.
+ */
 export function trackPromotions(): (report: RoleReport) => boolean {
   const followers = new Set<string>();
   return (report) => {

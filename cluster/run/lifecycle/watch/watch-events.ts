@@ -22,7 +22,7 @@ export type EventOptions = {
   readonly isDivided?: () => boolean;
   /** For the watches that bring no random numbers of their own. */
   readonly rng?: Rng;
-  /** See `Nemesis.needsQuiet`. Never called during the constructor or `watch`. */
+  /** Whether a fault is counting client traffic as its evidence. Never called during the constructor or `watch`. */
   readonly needsQuiet: () => boolean;
   /** Gets every log line. */
   readonly onLog?: ((line: string) => void) | undefined;
@@ -30,6 +30,7 @@ export type EventOptions = {
   readonly onFailure: (error: Error) => void;
 };
 
+/** `leader` also reports the first leader. The trigger `new leader` reports only later ones. */
 type Kind = Trigger["kind"] | "leader";
 type Watcher = (event: RunEvent) => void;
 type Sampler = (node: NodeName, kind: string) => void;
@@ -41,7 +42,10 @@ const deliveryMs = 0.001;
 /** Only the start of a longer line is matched. */
 const lineCharsMax = 4096;
 
-/** The source of a run's events. It sends no request and sets no timer until a trigger needs one. */
+/**
+ * Detects the events that triggers wait for (`when` and `until` in a workload), such as a new leader, a log line or a restart. It
+ * sends no request and sets no timer until a trigger needs one.
+ */
 export class EventSource implements RunEvents {
   readonly #options: EventOptions;
   readonly #everyMs: number;

@@ -2,6 +2,9 @@ import { electorateName, type RoleReport } from "porcupine-ts/internal";
 import type { Clock, NodeName, Timer } from "../../../interfaces/node-env.ts";
 import type { NodeStatus, StatusProbe } from "../../../interfaces/system.ts";
 
+// Here, a node's role is `leader` or `follower`, and not a role of a system file. It has one in each of its electorates, which
+// are the sets of nodes with one leader: a shard, a group with its own `leader` request, or the rest of the cluster.
+
 /** One lost status request does not mean that a node is gone. */
 const missesMax = 2;
 /** A system that reports no role in this many responses has no way to do so. */

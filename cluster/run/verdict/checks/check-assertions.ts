@@ -10,6 +10,8 @@ import {
 } from "../../../interfaces/assertions.ts";
 import type { Topology } from "../../../interfaces/topology.ts";
 
+// The `assertions` check: what the system's own code asserted through an Antithesis SDK, such as `always` and `sometimes`.
+
 /** A record, with the node, supporting service or `clients` that wrote it. */
 export type SourcedRecord = AssertionRecord & { readonly source: string };
 type Event = Extract<SourcedRecord, AssertionEvent>;

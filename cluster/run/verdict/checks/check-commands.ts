@@ -9,6 +9,9 @@ import {
 } from "../../../../workloads/src/clients/run-lines.ts";
 import { durationText } from "../../../interfaces/timeouts.ts";
 
+// Checks an application's `drained` commands and invariants, each of which must print an expected output. They run in a drain:
+// the wait for background work after the warm-up and after the last fault. The history line `drain` has their output.
+
 const shownCharsMax = 240;
 
 export function holds({ output, expect }: CommandRecord): boolean {

@@ -8,13 +8,16 @@ import {
 } from "../../../../workloads/src/clients/run-lines.ts";
 import { durationText } from "../../../interfaces/timeouts.ts";
 
+// A stand-in is a fake outside service, such as a payment provider. An effect is a request that would change something there,
+// such as a charge. This check reports effects that were repeated, and those that an acknowledged call declared but never caused.
+
 const examplesMax = 10;
 const ifReused =
   ". Either that is a bug which needs no fault, or the suite uses the value again. The route's `value` must be new in each round";
 const ifIntended =
   ". Several calls declare one value. If each should have its own effect, use a value that is unique to each call";
 
-/** One result for each checked route of the stand-ins. `stage` is the drain that decides. */
+/** One result for each checked route. `stage` says which wait for background work decides: that of the warm-up, or the last. */
 export function checkEffects(ops: readonly Op[], stage: DrainLine["stage"]): CheckerResult[] {
   const line = runLines.named(ops, "drain").at(-1);
   if (line === undefined) return [];

@@ -14,6 +14,8 @@ import { checkEffects } from "./check-effects.ts";
 import { checkSuite } from "./check-suite.ts";
 import { lockoutIn } from "./lockouts.ts";
 
+// Checks what a run recorded before its first fault and after its last heal. It has nothing to do with a workload's `phases`.
+
 export function warmUpIn(
   ops: readonly Op[],
 ): (RunValues["warm-up"] & { time: number }) | undefined {

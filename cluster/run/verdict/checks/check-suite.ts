@@ -3,7 +3,10 @@ import type { CheckerResult } from "../../../../reports/result.ts";
 import { firstFew, formatCount, plural, printable } from "../../../../reports/wording/describe.ts";
 import { type RoundLine, runLines } from "../../../../workloads/src/clients/run-lines.ts";
 
-/** Whether the command of `load` passed at this stage. Empty for a run without one, and for one that ended earlier. */
+/**
+ * Whether the user's own test suite, which is the command in `load`, passed at this stage. A round is one execution of it. Empty
+ * for a run without a suite, and for one that ended earlier.
+ */
 export function checkSuite(ops: readonly Op[], stage: "warm-up" | "end"): CheckerResult[] {
   const rounds = runLines.named(ops, "suite").map(({ value }) => value);
   const last = rounds.at(-1);

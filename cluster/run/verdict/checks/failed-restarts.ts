@@ -12,6 +12,9 @@ import type { Load } from "../../run-request.ts";
 import type { ClassifiedExit } from "../exits/classify-exit.ts";
 import { crashDetail } from "./node-exits.ts";
 
+// The `restarts` check: a node that a fault stopped or paused must become ready again. A fault's record has `looks`, which are
+// the results of its probes before, during and after it. The history line `judge` says when the last probe ended.
+
 /** A node with intact files that Whitewater started or resumed, and that never became ready. */
 export type FailedRestart = { readonly node: NodeName; readonly record: FaultRecord };
 

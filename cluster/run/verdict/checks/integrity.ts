@@ -13,6 +13,9 @@ import {
   tokens,
 } from "../../../interfaces/utilities/sized-values.ts";
 
+// The `integrity` check, for operations with a `size`. The history has a short token, such as `v12:4096B`, in place of each large
+// value. For a value that came back changed, it has a description of the corruption.
+
 const anomaliesMax = 20;
 
 /** Whether the history holds tokens instead of values. */

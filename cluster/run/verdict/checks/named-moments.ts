@@ -3,7 +3,7 @@ import { exchangesIn } from "porcupine-ts/internal";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import type { Moment } from "../../../interfaces/trace-check.ts";
 
-/** The operations named by the worst anomaly of each check, if a node responded to them. */
+/** When and on which node the operations of each check's worst anomaly ran. The checks of traces keep more detail around them. */
 export function namedMoments(checks: readonly CheckerResult[], ops: readonly Op[]): Moment[] {
   const named = new Set(
     checks

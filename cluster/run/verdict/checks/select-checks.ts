@@ -20,6 +20,9 @@ import {
 } from "./node-exits.ts";
 import { checkPreflight, checkResponses } from "./wrong-responses.ts";
 
+/**
+ * `isWhole` is false if checking ends early, at `safeUntilNs`, because nodes lost more data than the system promises to survive.
+ */
 type Run = RunEvidence & CheckedRange;
 type Earlier = readonly CheckerResult[];
 type Entry = {

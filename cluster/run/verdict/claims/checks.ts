@@ -16,6 +16,9 @@ import {
 } from "./family.ts";
 import { uncheckedClaims } from "./unchecked.ts";
 
+// A claim is something that a run should show. These say that each check passed and had something to examine. A part is one
+// aspect of a check, and its witnesses count how often the run tested it. A gap says why a claim was not tested.
+
 /** One claim for each check, and for each part of one. */
 export const checkClaims: Family = {
   list(plan) {

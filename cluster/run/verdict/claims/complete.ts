@@ -17,7 +17,7 @@ const whole = {
   source: "every run",
 } as const;
 
-/** That the run reached its end, with every fault healed, and that all of it was checked. */
+/** The claims that the run reached its end, with every fault healed, and that all of it was checked. A gap says why it did not. */
 export const completeClaims: Family = {
   list: ({ mayExceedLimits, hasOwnChecks, workload }) => [
     {

@@ -6,6 +6,9 @@ import { calmIn, whileCalm } from "../evidence/outage-excuses.ts";
 import { type ClaimRun, type Entry, type Gap, requiredIf } from "./family.ts";
 import { onDeadKeys, servedBy, shardsOf } from "./load.ts";
 
+// The claim that no key was dead, which means that all its requests failed. Only failures in calm times count: no fault was
+// active, and the system had to serve requests. A gap in the claim makes the run `vacuous`.
+
 /** With this many failures and no success, chance is not the cause. */
 export const attemptsMin = 10;
 

@@ -21,6 +21,9 @@ import {
   requiredIf,
 } from "./family.ts";
 
+// A seat is the position of one leader: that of a shard, of a role, or of the whole cluster. A claim holds if it has a witness,
+// here a failover, and no gap. A gap says what the run had to show and did not, and makes the verdict `vacuous`.
+
 /** That another node took over from a leader: one claim for the system, and one for each shard or role with its own leader. */
 export const failoverClaims: Family = {
   list({ workload, topology, leadership, hasFailover, mayExceedLimits, hasPods }) {

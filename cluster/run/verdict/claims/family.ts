@@ -7,6 +7,9 @@ import type { Workload } from "../../../../workloads/src/workload.ts";
 import type { CheckedRange, RunEvidence } from "../run-evidence.ts";
 import type { RunTerms } from "../run-terms.ts";
 
+// The types that all files in this folder share. A claim is something that a run should show, such as a failover, and a family
+// lists related claims. A witness is one occurrence of it. A required claim that does not hold keeps the run from being `valid`.
+
 /** What is known before the first fault. The list of claims depends on nothing else. */
 export type ClaimPlan = RunTerms & {
   readonly workload: Workload;

@@ -1,4 +1,5 @@
-// Why a fault does not count as evidence, as far as its own probes tell.
+// Why a fault does not count as evidence, as far as its own probes tell. Each reason is a gap, which leaves the fault's claim
+// untested. In a record, `unmet` says why a scheduled fault never began, and `missed` that it met none of the system's traffic.
 
 import { hitsOnlyClients, linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";

@@ -22,6 +22,9 @@ import {
 } from "./family.ts";
 import { whyNoEffect } from "./fault-effects.ts";
 
+// An edge is the calls from one service to another. A fault hits a place if it targeted that place and took effect. Each hit is a
+// witness of the place's claim. A gap says why a claim has none, and makes the run `vacuous`.
+
 /** One claim for each role, zone and edge that the schedule names. A fault on one does not stand in for the same fault on another. */
 export const targetClaims: Family = {
   list(plan) {

@@ -1,4 +1,5 @@
-// Why a fault does not count as evidence, although it took effect: the clients did too little meanwhile.
+// Why a fault does not count as evidence, although it took effect: the clients did too little meanwhile. Each reason is a gap,
+// which leaves the fault's claim untested. A window is the time from a fault's injection to the end of its heal.
 
 import type { Exchange } from "porcupine-ts/internal";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";

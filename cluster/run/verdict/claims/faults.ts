@@ -29,6 +29,10 @@ import {
 import { unlessStuck } from "./fault-targets.ts";
 import { noOperations, tooFewUnder } from "./fault-traffic.ts";
 
+// Each fault that took effect is a witness of its claim. A gap says what the run lacked, and makes it `vacuous`. More load can
+// close a gap of the speed `too-little`. An episode is a short sequence of faults in a search, and a swarm is a schedule that
+// each seed varies. `order` names an admin command, and `via` the member that runs a membership change.
+
 /** One claim for each kind of fault: it took effect, and clients used the system meanwhile. */
 export const faultClaims: Family = {
   list({ workload: { nemesis }, unpromisedFaults = [], hasOwnChecks, mayExceedLimits, hasPods }) {

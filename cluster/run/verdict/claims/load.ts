@@ -20,6 +20,9 @@ import {
   requiredIf,
 } from "./family.ts";
 
+// A claim holds if it has a witness, such as a served request, and no gap. A gap says what the run lacked, and makes it
+// `vacuous`.
+
 /** One claim for each phase, group and shard, and one for the rate. */
 export const loadClaims: Family = {
   list({ workload, leadership, hasOwnChecks, mayExceedLimits }) {

@@ -6,7 +6,10 @@ import type { ClaimRun, Gap } from "./family.ts";
 const failuresMin = 20;
 const errorCharsMax = 100;
 
-/** Whether a user was no longer served at the end of the load, although the same node served others. */
+/**
+ * A gap in the claim `load`, which makes the run `vacuous`, if a user was no longer served at the end of the load although the
+ * same node served others.
+ */
 export function lockedOut({ timeline }: ClaimRun): Gap[] {
   const streaks = new Map<number, Op[]>();
   /** By node: whether it served its latest call. A call that was not sent has no node. */

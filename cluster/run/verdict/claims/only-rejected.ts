@@ -9,8 +9,8 @@ const chanceMax = 1e-6;
 const rejectionsMin = 10;
 
 /**
- * Whether an entry node of an application stopped accepting an operation, given its served responses. From outside, a leaked
- * lock looks the same as a sold-out show.
+ * A gap in an operation's claim, which makes the run `vacuous`, if an entry node of an application ended up rejecting every call.
+ * It is no finding, because from outside a leaked lock looks the same as a sold-out show.
  */
 export function onlyRejected(served: readonly Op[], run: ClaimRun): Gap[] {
   const { ops, topology, isWhole } = run;

@@ -18,6 +18,9 @@ import { lockedOut } from "./locked-out.ts";
 import { onlyRejected } from "./only-rejected.ts";
 import { customFunctions } from "./unchecked.ts";
 
+// An operation is served if it succeeded, or if the system rejected it because of its data, as with a failed compare-and-set.
+// Served operations are the witnesses of these claims. A gap says what the run lacked, and makes it `vacuous`.
+
 const rejectionsMin = 50;
 const errorLengthMax = 100;
 

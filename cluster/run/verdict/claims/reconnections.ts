@@ -8,7 +8,7 @@ import type { ClaimRun, Entry, Evidence, Gap } from "./family.ts";
 /** A node may fail writes for this long after a heal, as during an election. */
 const graceNs = 5e9;
 
-/** That no node of a cluster kept an old address or a failed lookup. The other nodes would hide that. */
+/** The claim that no node kept an old address or a failed DNS lookup after a fault on names. The other nodes would hide that. */
 export function reconnectionEntries(run: ClaimRun): Entry[] {
   if (run.topology.application || healsOfNames(run).length === 0) return [];
   const text = "that each node found its peers again";

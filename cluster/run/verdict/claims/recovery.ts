@@ -24,6 +24,9 @@ import {
 import { servedBy, shardsOf } from "./load.ts";
 import { reconnectionEntries } from "./reconnections.ts";
 
+// A claim holds if it has a witness, here a served request, and no gap. A gap makes the run `vacuous`, and not `invalid`. The
+// history line `unready` names nodes that did not come back after a fault, and `unwritten` a fault during which writes failed.
+
 /** That service returned in time after every fault, in the whole system and in each shard. */
 export const recoveryClaims: Family = {
   list({ workload, leadership, isRealCluster, hasOwnChecks, hasSuite, mayExceedLimits }) {

@@ -20,6 +20,9 @@ import {
   requiredIf,
 } from "./family.ts";
 
+// A situation is a named combination of faults, such as killing the new leader right after a failover. A search generates its
+// own, which are called episodes. In `evidenceOf`, an episode is one occurrence of either.
+
 /** One claim for each entry with a `situation`: all its faults took effect, and clients sent writes meanwhile. */
 export const situationClaims: Family = {
   list(plan) {

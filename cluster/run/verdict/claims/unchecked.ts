@@ -8,6 +8,9 @@ import type { CheckSpec, Workload } from "../../../../workloads/src/workload.ts"
 import { customModel, modelOf } from "../../../../workloads/src/workload-model.ts";
 import type { ClaimPlan, Entry } from "./family.ts";
 
+// Keeps a pass from promising too much, by listing the results that no check examined. If the checks only count responses, the
+// run is `vacuous`. A suite is the user's own test command, which sends the requests in place of Whitewater's clients.
+
 const beyondSuite: Entry[] = [
   {
     id: "check/suite/responses",

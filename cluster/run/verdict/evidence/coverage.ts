@@ -14,6 +14,8 @@ import type { ObservedEdge } from "../../../interfaces/calls.ts";
 import { labelOf, nodesBehind, type Topology } from "../../../interfaces/topology.ts";
 import type { Load } from "../../run-request.ts";
 
+// Which services and edges of an application got faults. An edge is the calls from one service to another, and a place is either.
+
 export function observedEdges({ ops }: Pick<Load, "ops">): readonly ObservedEdge[] {
   return runLines.named(ops, "calls").at(-1)?.value.edges ?? [];
 }

@@ -73,7 +73,10 @@ export function tooShortForFailover(workload: Workload): number | null {
   return hasRoomForFailover(nemesis, loadLimitMs(workload)) ? null : failoverNeedsMs(nemesis);
 }
 
-/** What a result says about a cluster with several leaders, besides its failovers. */
+/**
+ * What a result says about a cluster with several leaders, besides its failovers. A seat is the position of one leader. Claimants
+ * are nodes that claim to lead at the same time without naming their shards.
+ */
 function seatsIn(
   leadership: Leadership,
   workload: Workload,

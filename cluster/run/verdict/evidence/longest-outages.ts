@@ -17,6 +17,9 @@ import { checkOption } from "../../../../workloads/src/check-option.ts";
 import type { Load } from "../../run-request.ts";
 import { type Excusable, excusesIn } from "./outage-excuses.ts";
 
+// Measures outages against the `recovery` limit. Only the time in which the system owes service counts, which excludes a lost
+// quorum. `askedNs` leaves out the times in which no client sent a request. A seat lists the nodes that share one leader.
+
 /** Under a fault, a few requests in a row may all have come from clients of the affected node. */
 const requestsMin = 10;
 

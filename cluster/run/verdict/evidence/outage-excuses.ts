@@ -18,6 +18,9 @@ import { kubeletRestarts } from "../checks/node-exits.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import type { RunTerms } from "../run-terms.ts";
 
+// Decides when service is owed, which means that the system must serve requests. An excuse is a period in which it need not. A
+// strike is a fault with what it met: its targets, the leaders at that time, and the effects of the faults that overlap it.
+
 export type Excusable = RunTerms & Pick<RunEvidence, "workload" | "load">;
 
 /** A fault that waits for a failover lasts a little longer than its limit, because injecting and healing take time. */

@@ -8,7 +8,9 @@ export function testsDurability({ fault, effective, detail }: FaultRecord): bool
   return effective === true && traitsOf(fault).losesUnsynced?.(detail) === true;
 }
 
-/** What a power loss of real disks discarded on each node. */
+/**
+ * How many milliseconds of unsynced writes a power loss of real disks discarded on each node, according to its probes (`looks`).
+ */
 export function unsyncedLostIn(record: FaultRecord): Pick<FaultResult, "unsyncedLostMs"> {
   if (!testsDurability(record)) return {};
   const looks = { before: {}, during: {}, after: {}, ...record.looks };

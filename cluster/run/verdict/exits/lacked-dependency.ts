@@ -5,6 +5,9 @@ import { type Exit, hitBug, type NodeStart, type ProcessExit } from "../../../in
 import { labelOf } from "../../../interfaces/topology.ts";
 import type { PlanTerms } from "../run-terms.ts";
 
+// Tells a crash from an exit that a fault provoked, as when a service gives up because its database is down. After `yes` or
+// `maybe`, the node is started again instead of blamed. `effect.excused` marks a fault with `outage: allowed`.
+
 export type FaultSoFar = Pick<
   FaultRecord,
   "fault" | "effect" | "injectedAt" | "healedAt" | "healed"

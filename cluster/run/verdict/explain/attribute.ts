@@ -30,8 +30,10 @@ import {
   type Period,
 } from "./failed-calls.ts";
 
-// Finds the edge or service whose faults coincide best with the failures of a check. Each failure votes for the faults near
-// it, and a closer fault gets more weight.
+// Chooses the suspect in an application's report: the service, or the edge (the calls between two services), whose faults
+// coincide best with the failures of a check. Each failure votes for the faults near it, and a closer fault gets more weight. A
+// window is one fault at one such place. It `silences` if some traffic never resumed after it. A call is a client's operation,
+// and its exposure lasts until its background work is done. The suspect never changes the verdict.
 
 type Vote = { readonly call: Call; readonly window?: Window | undefined };
 type Blame = Omit<Attribution, "calls" | "failed"> & { readonly votes: readonly Vote[] };
@@ -135,6 +137,10 @@ function leadingItsClass(chosen: Anomaly | undefined, all: readonly Anomaly[]): 
   return all.map((one) => (one === first ? chosen : one === chosen ? first : one) ?? one);
 }
 
+/**
+ * The `basis` says how the suspect was found: near a crash or a logged error (`event`), at the start of an outage or of a final
+ * streak of failures (`onset`), by the votes (`calls`), or as a fault after which traffic never resumed (`silence`).
+ */
 function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]): Blame {
   const { kind = "", since, time, nodes } = worstAnomaly(check) ?? {};
   const single = (basis: Blame["basis"], window?: Window, failures: Failure[] = []): Blame => ({

@@ -10,6 +10,9 @@ import { redactFile } from "../../../systems/archive/redact.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import { type Call, type Period, uniqueValue } from "./failed-calls.ts";
 
+// Finds the log lines that a report shows with an application's suspect. A call is a client's operation, which is recognized in
+// the logs by its unique values, such as `v42`. A lookup is Whitewater's own read for `eventually`.
+
 export type ApplicationRun = Pick<RunEvidence, "topology" | "load" | "logs">;
 export type LogSearch = (call: Call) => Pick<FailedCall, "logs" | "omittedLines">;
 

@@ -35,7 +35,10 @@ function endedByMachine({ exits }: Load): string[] {
   ];
 }
 
-/** If a node that crashed, failed to restart or has damaged files does not respond, the fault is not the cause. */
+/**
+ * The faults that were still in effect after their heal. A node that crashed, failed to restart or has damaged files is silent
+ * for its own reasons, so its fault does not count.
+ */
 function outlivedHeal({ records, exits }: Load, checks: readonly CheckerResult[]): string[] {
   const notRestarted = checks.find(isOfRestarts)?.stats?.["nodes"];
   const ended = new Set([...exits.map(({ node }) => node), ...[notRestarted].flat()]);
@@ -52,7 +55,7 @@ function outlivedHeal({ records, exits }: Load, checks: readonly CheckerResult[]
     .map((record) => `${record.id} was still in effect after it was healed: ${record.evidence}`);
 }
 
-/** A failed promotion is a setup mistake, which a longer run would not fix. */
+/** A failed admin command, such as a promotion, is a setup mistake, which a longer run would not fix. */
 function failedOrders({ records }: Load): string[] {
   return records
     .filter(({ fault, failure }) => traitsOf(fault).failsBySetup && typeof failure === "string")

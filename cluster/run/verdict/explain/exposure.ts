@@ -7,7 +7,8 @@ import { observedEdges, placesOf } from "../evidence/coverage.ts";
 import type { ApplicationRun } from "./call-logs.ts";
 import { type Call, type Period, uniqueValue } from "./failed-calls.ts";
 
-// A fault can do harm until its targets have recovered, and a call can be harmed until its background work is done.
+// The periods that `attribute.ts` compares to choose a suspect. A fault can do harm until its targets have recovered, and a
+// client's call can be harmed until its background work is done. A place is a service, or the calls between two services.
 
 /** A fault at one of its places. */
 export type Window = Period & {

@@ -3,6 +3,9 @@ import { exchangesIn, isReadOnly, isServed } from "porcupine-ts/internal";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 
+// Finds the client operations behind a failed check of an application. `attribute.ts` matches them with faults to choose a
+// suspect.
+
 export type Period = { readonly from: number; readonly to: number };
 
 /** What the attribution needs of an operation. `values` are the unique values in its request, and in the earlier results of its journey. */

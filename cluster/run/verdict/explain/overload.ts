@@ -9,8 +9,8 @@ import type { Evaluation } from "../evaluate-run.ts";
 const slowCheckMs = 1000;
 
 /**
- * Pressure alone says little, because a run without a `rate` uses all cores. Late timers alone may be this process's own work.
- * A guest's kernel does not count steal time as pressure.
+ * Whether this machine was short of CPU. Pressure alone says little, because a run without a `rate` uses all cores. Late timers
+ * alone may be this process's own work. A guest's kernel does not count steal time as pressure.
  */
 export function isStarved(shortage: CpuShortage | undefined): boolean {
   if (shortage === undefined) return false;
@@ -32,6 +32,7 @@ export function overloadOf(evaluation: Evaluation): Pick<RunResult, "overload"> 
 function explains({ run, verdict, gaps, checks }: Evaluation, wasStarved: boolean): boolean {
   // A campaign repeats a run that overload explains, which would discard the anomaly.
   if (run.load.hasLiveAnomaly || run.isInterrupted) return false;
+  // A gap says why a claim was not tested. It has a `speed` if a slow machine can cause it.
   if (verdict === "vacuous") return wasStarved && gaps.some(({ speed }) => speed !== undefined);
   if (verdict !== "unknown") return false;
   // The system's own backlog explains the verdict.
