@@ -24,6 +24,8 @@ import { codeOf } from "../run/execute/error-kind.ts";
 import { isOfService } from "../run/verdict/checks/availability.ts";
 import { exploredAfter } from "./explored-calls.ts";
 
+// Builds the entries of a campaign's run log. A `Cell` is one planned run with its seed. Its `CellName` leaves out the seed.
+
 /** The campaign's record of a run that has a result. */
 export function finishedRun(cell: Cell, driver: string, result: RunResult): CampaignRun {
   const { verdict, sentence, durationMs, operations, environment, startedAt } = result;

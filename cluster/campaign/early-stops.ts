@@ -32,6 +32,7 @@ export function earlyStops(
     return () => {
       // A parallel run may have found it in the meantime, and is not recorded until it ends.
       const isFirst = isNew(name);
+      // Later runs then count this finding as known, and continue after it.
       seen.push(name);
       return isFirst;
     };

@@ -1,3 +1,5 @@
+// Lets the nightly runs of `explore` continue from each other. Each forced order, failed call or pair of requests has a name,
+// which is `held` (it passed), `open` (it has not passed yet) or `broken` (it did damage).
 // The record of an exploration includes what earlier campaigns had tested. The next campaign therefore reads only the latest records,
 // whether they come from a worker or from merged shards.
 import { join } from "node:path";

@@ -2,6 +2,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Usage } from "../interfaces/utilities/machine-usage.ts";
 import type { RunRequest } from "../run/run-request.ts";
 
+// Without `--jobs`, the pacer chooses the number of parallel runs in Docker. It admits one more run while the CPU and the memory
+// have room for it, and backs off after a stall, which is a time in which the machine did not run a node or the clients.
+
 /** How a run tells the campaign about its use of the machine. */
 export type Pacing = Pick<RunRequest, "onStall" | "onCheck">;
 

@@ -2,6 +2,9 @@ import { type CampaignRun, type Notes, outcomeOf } from "../../reports/campaign/
 import { isKnownRun } from "../../reports/campaign/findings/notes.ts";
 import type { Keep } from "../../workloads/src/reader/keep.ts";
 
+// The policy of a campaign's `keep`. It touches no files: `remove-old-runs.ts` measures the folders and deletes what this
+// selects.
+
 /** A run whose folder still exists inside its campaign's folder. */
 export type RetainedRun = {
   readonly run: CampaignRun;

@@ -136,7 +136,7 @@ export function driverOf({ workload, own }: Cell, { driver, existing, named }: D
   return named?.get(own?.driver ?? "") ?? existing?.get(workload.subject) ?? driver;
 }
 
-/** Whether the run is a boot of a search on a real cluster. */
+/** Whether the run is a boot of a search on a real cluster: one start of the system, with faults that the search generates. */
 export function isBoot(
   cell: Cell,
   means: Drivers & Pick<CampaignRunOptions, "registries">,

@@ -20,6 +20,8 @@ import { isRunFolder } from "./campaign-records.ts";
 import { oldRuns, type RetainedCampaign, type RetainedRun } from "./old-runs.ts";
 import { searchFile } from "./search/stored-search.ts";
 
+// Does the file work for a campaign's `keep`. `old-runs.ts` decides which runs and campaigns have expired.
+
 type FoundCampaign = RetainedCampaign & {
   readonly folder: string;
   readonly result: CampaignResult;

@@ -52,9 +52,9 @@ export type CampaignRequest = {
   readonly baseline?: Notes;
   /** Remote workers that execute the runs instead of this machine. */
   readonly elsewhere?: RemoteExecutor;
-  /** Replaces `jobs` by what the machine has room for. */
+  /** Adapts the number of parallel runs to the machine's free CPU and memory, in place of `jobs`. */
   readonly pacer?: JobPacer | undefined;
-  /** Executes a run apart from the others. */
+  /** Executes a run on a thread of its own. Default: this thread. */
   readonly runApart?: typeof runJob | undefined;
   /** Without it, no finding is shrunk. */
   readonly shrinkRun?: ShrinkRun;
@@ -178,7 +178,8 @@ async function runJobs(
   };
   const reruns: (() => Promise<void>)[] = [];
   const runCell = async ({ cell, isSample }: CellLeft): Promise<void> => {
-    // The cell's first run may still be in progress.
+    // A search has more seeds than time, so a cell's later seeds are spare, even while its first run is still in progress. A
+    // spare run that the campaign does not reach gets no record.
     const isSpare = isEndless && tried.has(cellKey(cellNameOf(cell)));
     tried.add(cellKey(cellNameOf(cell)));
     let last = await execute(cell, isSample);
@@ -209,6 +210,7 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord, track: Trac
   const { folder, budgetMs, drainSignal, elsewhere, runApart = runJob } = request;
   const folders = foldersOf(request);
   const stopFor = earlyStops(request.campaign, record);
+  // Why the driver is unavailable, as found after an environment failure. Runs are skipped while it is set.
   let broken: string | null = null;
   // The last boots end with the budget. A boot that started during their checks would only exceed it.
   const isPaced = request.pacer !== undefined && isOpenEnded(request.campaign, request);

@@ -3,6 +3,9 @@ import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matr
 import { type Canary, triesMax } from "../../workloads/src/reader/take-canaries.ts";
 import { runMany } from "../run/execute/run-many.ts";
 
+// A canary is a planted bug or a weak configuration that a campaign must detect, which shows that its checks still work. It is
+// caught once one of its runs is `invalid`.
+
 /** Whether the canaries are finished, so that a resumed campaign can skip them. False if they were interrupted. */
 export function areTried(canaries: readonly CanaryResult[] | undefined): boolean {
   return canaries?.every(isFinished) ?? false;

@@ -11,6 +11,8 @@ import { InputError } from "../interfaces/errors.ts";
 import { cellNameOf, pairKey } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 
+// `campaign --shard 1/4` runs a part of a campaign on one machine, and `merge` joins the parts. These are not a store's shards.
+
 /** A folder given to `merge`. */
 export type Part = { readonly folder: string; readonly result: CampaignResult };
 

@@ -21,6 +21,10 @@ import { type Drivers, driverOf } from "./plan-campaign.ts";
 import { runKey } from "./resume-state.ts";
 import type { JobRequest } from "./run-job.ts";
 
+// Decides which findings a campaign shrinks, when, and for how long. The share is the time that the campaign's `shrink` key
+// allows, by default 10% of the budget. New findings on real clusters may have priority, which gives them up to half of the
+// budget.
+
 type Control = Pick<JobRequest, "driver" | "drainSignal" | "abortSignal" | "onProgress"> & {
   readonly budgetMs: number;
 };

@@ -48,7 +48,10 @@ export function jobsMax({ cores, source, freeBytes }: Capacity): number {
   return Math.min(Math.floor(jobs), 20);
 }
 
-/** A pacer starts with one job, and adds more while the machine has room. */
+/**
+ * The number of parallel runs. In Docker, the default is a pacer, which starts with one job and adds more while the machine has
+ * room.
+ */
 export async function chooseJobs(
   flag: string | undefined,
   { runs }: Campaign,
@@ -73,8 +76,9 @@ export async function chooseJobs(
   );
   const jobs = jobsMax(machine);
   if (!driver.hasContainers || hasSubnet || jobs < 2) return { jobs: 1 };
-  // Other runs may measure the system's speed, and have no limit on their rate.
-  // The measured use per boot includes the campaign's own, so it overstates what one more costs.
+  // The share of the CPU that the runs may use. A search gets more than all of it, because the measured use per boot includes the
+  // campaign's own, and so overstates what one more costs. Other runs may measure the system's speed, and have no limit on their
+  // rate.
   const cpuShare = runs.every((cell) => isBoot(cell, means)) ? 1.15 : 0.5;
   return { jobs: 1, pacer: jobPacer({ jobs, cores, cpuShare }, measureUsage(cores)) };
 }

@@ -102,7 +102,10 @@ export function isSimulatedSearch({ search, episodeCount }: Workload): boolean {
   return search !== undefined && episodeCount === undefined;
 }
 
-/** Builds a user's program, because that decides between virtual and real time. Throws an `InputError`. */
+/**
+ * The driver for a hosted system, which is a user's program such as a Maelstrom node. It builds the program, because that decides
+ * between virtual and real time. Throws an `InputError`.
+ */
 export async function driverOfHosted(
   system: System,
   flags: DriverFlags,
@@ -262,6 +265,7 @@ export async function onThisMachine(
         own.add("shape-links");
       // Planning adds needs for searches and applications, so the agent's admission is always checked.
       if (system?.deployment.kind === "kubernetes") own.add("kill");
+      // The nodes of a system file get their clock faults by another mechanism, which needs its own test.
       const isForeign = system?.deployment.kind === "containers";
       return [...own, ...(isForeign && own.has("clock") ? (["foreign-clock"] as const) : [])];
     },

@@ -10,6 +10,9 @@ import { mappingIn, parseYamlSource } from "../../workloads/src/yaml/yaml-source
 import type { ExploreSpec } from "../interfaces/exploration.ts";
 import { type NamedFile, readNamed } from "../run/prepare/named-file.ts";
 
+// Notes map the names of findings to the user's comments. A baseline has the same format, and its findings do not fail a campaign
+// or an exploration. The flags of `explore` are converted here too, because they include a baseline.
+
 /** This file is next to the campaigns' folder, because that folder is rarely committed to Git. */
 export const notesFile = "whitewater-findings.yaml";
 

@@ -1,4 +1,5 @@
-// What the `explore` command and the library's `explore` do for a store.
+// What the `explore` command and the library's `explore` do for a store: they try its crash points, each of which is a kill or a
+// power loss at one file operation. An application gets one ordinary run instead.
 import { randomInt } from "node:crypto";
 import { join, resolve } from "node:path";
 import { createRunDir } from "../../reports/store/run-folder.ts";

@@ -5,6 +5,9 @@ import { decidedRuns, type Tally } from "../../../reports/wording/rate.ts";
 import { writeWhole } from "../../../reports/write-whole.ts";
 import type { TrialResult } from "./trial.ts";
 
+// How often a failure recurs. A tally counts repeats by outcome: the `same` failure, an `other` one, `clean` (passed) or
+// `undecided`.
+
 export { describeRate, rateInterval } from "../../../reports/wording/rate.ts";
 export { decidedRuns, readRate, type Tally };
 

@@ -3,6 +3,9 @@ import { range, runMany } from "../../run/execute/run-many.ts";
 import { decidedRuns, noRuns, type Tally, withOutcome } from "./rate.ts";
 import type { TrialResult } from "./trial.ts";
 
+// When `repro` and `bisect` have repeated a failure often enough. A tally counts the repeats by outcome: the `same` failure, an
+// `other` one, `clean` (passed) or `undecided`.
+
 export type Repeats = {
   readonly tally: Tally;
   /** The latest run that was neither clean nor the same failure. */

@@ -17,6 +17,9 @@ import { anomalyNamed } from "./finding.ts";
 import { entriesIn } from "./shrink/failing-run.ts";
 import { classifyTrial, type RunCandidate } from "./trial.ts";
 
+// Executes the runs of `repro`, `shrink` and `bisect`. A candidate is a stored failure or a variation of it. A trial is one run
+// of a candidate, whose outcome says whether it failed in the same way.
+
 /** Runs candidates as `whitewater run RUN_DIR` would: with the run's own system, variant, images, driver and bug. */
 export function storedTrial(failure: Failure, testbed: Testbed): RunCandidate {
   const noted = new Set<string>();

@@ -11,6 +11,8 @@ import type { Mapping } from "../../../workloads/src/yaml/yaml-source.ts";
 import type { Failure } from "./failure.ts";
 import { type Finding, shortName } from "./finding.ts";
 
+// For `repro`, `shrink` and `bisect`, a trial is one run of a stored failure or of a variation. It is not a trial of `explore`.
+
 const interrupted = "the run was interrupted";
 
 /** A variation of a failed run. */

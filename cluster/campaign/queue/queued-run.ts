@@ -4,6 +4,8 @@ import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/utilities/project.ts";
 import type { PlanFlags } from "../../run/planning/repeat-command.ts";
 
+// The messages between `campaign --queue` and its workers.
+
 /** The prefix of all Whitewater keys in Redis. */
 export const prefix = "whitewater";
 

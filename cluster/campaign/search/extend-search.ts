@@ -7,6 +7,10 @@ import { groupBy } from "../../../reports/group-by.ts";
 import { templatesMax } from "../../run/lifecycle/watch/log-templates.ts";
 import type { StoredSearch } from "./stored-search.ts";
 
+// Adds up a search's progress over boots and campaigns. A boot is one start of the system, and an episode is a short sequence of
+// faults. Situations are the kinds of episode that took effect. Lines are log templates, such as `became leader in term *`. Each
+// point is one sample of these totals, for the report's chart.
+
 const [pointsMax, templatesListedMax, situationsMax] = [200, 50, 20_000];
 
 /** What a boot or a shard has added to a search. */

@@ -10,6 +10,9 @@ import type { JobResult } from "../run-job.ts";
 import { extendSearch, progressOf } from "./extend-search.ts";
 import { readSearches, type StoredSearch, writeSearches } from "./stored-search.ts";
 
+// A search tests a real cluster with generated faults until the budget is spent. Each of its runs is a boot: one start of the
+// system.
+
 /** A boot's load lasts this many times as long as its start, checks and report. */
 const loadPerOverhead = 8;
 const loadMsMax = 600_000;

@@ -10,6 +10,9 @@ import type { Numbering } from "../../systems/preflight/first-check.ts";
 import type { SystemFile } from "../../systems/system-file.ts";
 import type { Output } from "../terminal/output.ts";
 
+// Starts and removes a system without a run, for `try` and `init --learn`. A `trial` is one such attempt, and not one of
+// `explore`.
+
 export type TryContext = {
   readonly run: string;
   readonly runDir: string;

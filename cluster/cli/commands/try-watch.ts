@@ -12,6 +12,9 @@ import { visiblePath } from "../terminal/output.ts";
 import { deploymentFingerprint, stampOf, watchedFiles, withEditedFirst } from "./try-changes.ts";
 import type { Booted, TryContext } from "./try-cluster.ts";
 
+// The loop of `try --watch`. A stamp changes when a file is saved, which starts another attempt. A fingerprint changes only if an
+// edit affects the nodes, which then boot again.
+
 type Watch = TryContext & {
   readonly file: string;
   read(): SystemFile;

@@ -4,6 +4,9 @@ import type { Capability, Cluster, Done } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 
+// Helpers with which `doctor` sees whether a fault took effect. Its nodes run `clock-program.ts`, so a GET returns their wall
+// clock.
+
 /** Injects and heals a fault on one running node. Throws if its effect does not appear, or does not disappear. */
 export type NodeTrial = readonly [Capability, (cluster: Cluster, node: NodeName) => Promise<void>];
 

@@ -4,6 +4,9 @@ import { type DiskShape, type DiskState, plainDisk } from "../../interfaces/disk
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { call, type NodeTrial, query, restart, showsWithinMs } from "./observe-node.ts";
 
+// `doctor` injects each disk fault on a test node, observes its effect and heals it. A shape is the disk's setting, such as full
+// or slow.
+
 const slowMs = 300;
 /** A `sync` elsewhere on the machine can save an unsynced write at the last moment. */
 const powerLossAttempts = 3;

@@ -5,6 +5,8 @@ import { settingOf } from "../../interfaces/node-settings.ts";
 import type { ResourceState } from "../../interfaces/resources.ts";
 import { call, type NodeTrial, query, restart, showsWithinMs } from "./observe-node.ts";
 
+// `doctor` sets a CPU limit and a memory limit on a test node, checks that the kernel enforces each, and removes it.
+
 const cpus = 0.05;
 const spareBytes = 16 * 2 ** 20;
 

@@ -11,6 +11,8 @@ import { installInVenv } from "../../systems/clients/missing-library.ts";
 import { visiblePath } from "../terminal/output.ts";
 import { besideLock, inSubfolder } from "./workflow-place.ts";
 
+// For `init ci` and `init nightly`: fills in the GitHub Actions workflow, and lists the commands that the user must run next.
+
 const applicationSteps = `# The regression tests that \`whitewater save\` has written.
       - if: hashFiles('${testsFolder}/**') != ''
         run: exec node_modules/.bin/whitewater test --out whitewater-runs/tests

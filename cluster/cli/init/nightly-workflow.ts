@@ -7,6 +7,8 @@ import { readText } from "../../interfaces/utilities/read-text.ts";
 import { isBaseline, notesFile } from "../read-notes.ts";
 import { fillWorkflow, nextForGitHub } from "./next-for-github.ts";
 
+// For `init nightly`: adapts the GitHub Actions workflow to the campaign and the baseline in the current folder.
+
 /** GitHub ends a job after six hours. */
 const budgetMsMax = 5 * 3_600_000;
 const baselineName = /baseline|accepted|known|^whitewater-findings\./i;

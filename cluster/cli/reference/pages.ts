@@ -23,6 +23,9 @@ import { exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";
 import { describeFault, typeAndDefault } from "./describe-fault.ts";
 import { type KeyRow, keyRows } from "./key-rows.ts";
 
+// Generates the manual's reference tables from the schemas, the faults and the commands. `tools/build/publish-schemas.ts` writes
+// them.
+
 const pages = [
   "cluster/docs/reference/cli-reference.md",
   "cluster/docs/reference/system-reference.md",

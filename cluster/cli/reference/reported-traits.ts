@@ -13,7 +13,10 @@ const reported: readonly (keyof ReportedTraits)[] = [
   "testsTimeouts",
 ];
 
-/** The traits that reports use, by the stored name of each fault that has any. Reports cannot import the faults. */
+/**
+ * The traits that reports use, by the stored name of each fault that has any. Reports cannot import the faults.
+ * `tools/build/publish-schemas.ts` therefore writes this table into a generated module.
+ */
 export function reportedTraits(): Record<string, ReportedTraits> {
   const rows = [...knownFaults.values()].flatMap((fault) => {
     const traits = reported.filter((key) => key in fault).map((key) => [key, fault[key]]);

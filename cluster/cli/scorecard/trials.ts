@@ -11,6 +11,9 @@ import type { Workload } from "../../../workloads/src/workload.ts";
 import type { BugInfo } from "../../interfaces/system.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";
 
+// The scorecard measures how often generic workloads detect each planted bug, and whether they raise false alarms on the correct
+// build. A trial is one run. An ablation repeats the measurement without one kind of fault, which is called a family there.
+
 /** A system with the bugs that are to be measured, and the generic workloads that measure them. */
 export type Entrant = {
   readonly subject: string;

@@ -3,7 +3,10 @@ import { firstFew, plural } from "../../../reports/wording/describe.ts";
 import type { RunOutcome } from "../../interfaces/run-outcome.ts";
 import type { Output } from "./output.ts";
 
-/** Follows the summary of the run that decided the exploration of a store. */
+/**
+ * Prints the outcomes of `explore` for a store, after the summary of the deciding run. A crash point is a kill or a power loss at
+ * one file operation.
+ */
 export function printCrashPoints(output: Output, { crashPoints: all, verdict }: RunOutcome): void {
   if (all === undefined) return;
   if (all.length === 0) {

@@ -23,6 +23,7 @@ export class RequestLog {
     this.#print = print;
   }
 
+  /** Takes one response, for `try`. Requests with the same `question` count as attempts of one request. */
   hear(question: string, node: NodeName, invocation: Invocation, answered: Answered): void {
     const { f, key, value } = invocation;
     const text = [node, f, key, JSON.stringify(value)]

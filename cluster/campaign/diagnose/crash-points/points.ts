@@ -7,6 +7,9 @@ import { type IoPoint, partsOf } from "../../../interfaces/file-operations.ts";
 import type { Shape } from "../../../interfaces/shape.ts";
 import { labelOf } from "../../../interfaces/topology.ts";
 
+// A crash point is a kill or a power loss just before or after one file operation of a store, such as the `fsync` of its log.
+// This file derives the points from a trace of those operations, and writes the schedules that `explore` runs for them.
+
 /** The keys of an entry in a schedule. */
 export type CrashPoint = IoPoint & {
   readonly fault: "kill-at-io" | "power-loss-at-io";

@@ -7,6 +7,10 @@ import { listIn, type Mapping, mappingIn } from "../../../../workloads/src/yaml/
 import { majoritySize } from "../../../interfaces/topology.ts";
 import { type FailingRun, type Injection, without } from "./failing-run.ts";
 
+// A shrunk schedule lists single faults. Another run may elect another leader, so this file names each fault's targets by their
+// part in the failing run where it can, such as `leader` or `minority` in place of `n2`. An injection is one fault as it
+// happened.
+
 const timingKeys = ["at", "every", "when", "after", ...sequenceKeys, "for", "id"];
 
 /** The entry or step of the schedule that most likely caused this injection. */

@@ -6,6 +6,8 @@ import { defaultClientsMax } from "../../../../workloads/src/groups-and-phases.t
 import { durationIn } from "../../../../workloads/src/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 
+// Helpers with which `shrink` reads a failing run and edits its workload. The workload is the plain value of its YAML.
+
 /** A workload to try. `change` says how it differs, for the progress output. */
 export type Variation = {
   readonly workload: Mapping;

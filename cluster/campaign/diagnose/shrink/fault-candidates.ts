@@ -22,6 +22,9 @@ import {
   without,
 } from "./failing-run.ts";
 
+// The candidates of `shrink` that have fewer faults. A candidate is a smaller workload, which is kept if it fails in the same
+// way. An injection is one fault as it happened in the failing run, and an episode is a short sequence of faults in a search.
+
 /** The load before the first fault, and after the last. */
 export function marginMs({ result }: FailingRun): number {
   return driverTraits(result.driver).isDeterministic ? 500 : 2000;

@@ -3,6 +3,8 @@ import { printable } from "../../../../reports/wording/describe.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { without } from "./failing-run.ts";
 
+// Formats the workload file that `shrink` writes.
+
 /** The keys in reading order. Other keys come before `nemesis`. */
 const firstKeys = ["name", "system", "nodes", "options", "duration", "clients", "rate"];
 const defaults: Mapping = { route: "pinned", choose: "uniform", heal: true, settle: "5s" };

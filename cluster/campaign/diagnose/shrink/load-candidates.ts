@@ -15,6 +15,8 @@ import {
 } from "./failing-run.ts";
 import { marginMs, rounded, withRelaxedChecks } from "./fault-candidates.ts";
 
+// The candidates of `shrink` that have less load. A candidate is a smaller workload, and a pass reduces one of its dimensions.
+
 type LoadPass = "duration" | "nodes" | "clients" | "keys" | "tidy";
 
 /** The candidates of each pass after `faults`, boldest first. */

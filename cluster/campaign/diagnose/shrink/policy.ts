@@ -4,6 +4,9 @@ import { range, runMany } from "../../../run/execute/run-many.ts";
 import type { TrialResult } from "../trial.ts";
 import type { Variation } from "./failing-run.ts";
 
+// `shrink` tries smaller workloads, called candidates, in passes that each reduce one dimension. This file has the simulator's
+// policy for running them, and `docker-policy.ts` has that for real clusters.
+
 /** The default time for one failure. On a real cluster, a frequent failure takes about 16 runs of 30 to 60 s. */
 export const budgetsMs = { simulated: 50_000, real: 900_000 } as const;
 
@@ -32,6 +35,7 @@ export type Policy = {
   readonly finalRuns: number;
 };
 
+/** How many seeds a candidate of the systematic round gets, because a changed workload may need another seed to fail. */
 const seedsByPass = { faults: 2, duration: 3, nodes: 6, clients: 4, keys: 4, tidy: 2 } as const;
 
 /** A simulated failure repeats exactly, so one failing seed is enough. */

@@ -11,6 +11,10 @@ import { randomFaults, recordedFaults, systematicFaults } from "./fault-candidat
 import { loadPasses } from "./load-candidates.ts";
 import type { Candidate, Policy } from "./policy.ts";
 
+// The search of `whitewater shrink`. It tries smaller workloads, called candidates, and continues from each one that still fails
+// in the same way. Each pass reduces one dimension: first the faults, then the duration, nodes, clients, keys and options. Round
+// 0 of a pass is systematic. Only the faults get later rounds, which are random.
+
 export type ShrinkProgress = Pick<TrialResult, "outcome" | "reason"> & {
   readonly runs: number;
   readonly change: string;
@@ -127,6 +131,7 @@ class Search {
     return isComplete ? "done" : "budget";
   }
 
+  /** If no candidate has replaced the original, this removes faults from the recorded script, with its nodes and times. */
   #shrinkRecording(): Promise<void> {
     const { workload: original, schedule } = this.#options.failure;
     const script = (one: Mapping) => (one === original ? schedule : mappingIn(one["nemesis"]));
@@ -149,6 +154,7 @@ class Search {
     share = faultsShare,
   ): Promise<boolean> {
     const { policy } = this.#options;
+    // The pass `faults` must lower the cost. The other passes must only not raise it, and costs differ by at least 0.5.
     const isSmaller = (faults: number, workload: Mapping): boolean =>
       costOf(faults, workload) < this.#cost() + (pass === "faults" ? 0 : 0.1);
     const keyOf = ({ workload, seed, change }: Variation): string =>

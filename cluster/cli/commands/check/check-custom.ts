@@ -25,6 +25,8 @@ import type { CheckRequest, NamedCheck } from "./check-request.ts";
 import { printNotes } from "./describe-reading.ts";
 import { maskedReader } from "./masked-reader.ts";
 
+// Lets `check` run a user's model, checker or program: one that a flag names, or the copies in a run's folder.
+
 /**
  * The custom check that the flags name, or otherwise those of the run in `folder`. `hasBuiltIn` says whether `check` should
  * run as well. Throws an `InputError` if the run's code is not trusted.

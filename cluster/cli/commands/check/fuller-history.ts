@@ -2,6 +2,8 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { readTail } from "../../../drivers/read-tail.ts";
 
+// This concerns histories of Maelstrom's `kafka` workload, whose clients end by polling the log.
+
 /** The final polls last 10 s, and their lines are short. */
 const tailBytes = 2 ** 20;
 const signs = [/:type :ok\b/, /:value \[\[:poll\]\]/];
