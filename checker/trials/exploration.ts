@@ -28,6 +28,10 @@ import { typed } from "./normalize/values.ts";
 import { Outages } from "./outages.ts";
 import { upgradeTrial } from "./stored-lines.ts";
 
+// A pair is two actors that race, or one operation with faults (a sweep). Its controls are trials that run the actors one after
+// the other without a fault, in an order such as `01`. A snapshot has the responses to the reads that follow a trial. It is
+// settled once the background work has ended. An outage ends a boot of the application.
+
 /** A value that varies among the controls of this many pairs is ignored in all. Two controls can agree by chance. */
 const witnessPairs = 2;
 

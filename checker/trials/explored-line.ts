@@ -17,7 +17,7 @@ export function obstacle(cause: string, response?: string): Obstacle {
   return { reason: response === undefined ? cause : `${cause}: ${response}`, cause };
 }
 
-/** The line `explored`, which comes last. */
+/** The line `explored`, which ends the history of `explore`. A pair is two actors that race, or one operation with faults. */
 export type ExploredLine = {
   /** By pair: why it could not be tried. */
   readonly skipped: Readonly<Record<string, string>>;
@@ -39,7 +39,7 @@ export type ExploredLine = {
   readonly leftOut?: readonly string[];
   /** Whether the user has asked for only what fits the budget. */
   readonly isSample?: boolean;
-  /** The pairs whose first tier is incomplete. Earlier releases did not require it. */
+  /** The pairs whose first tier (the trials that a pass requires) is incomplete. Earlier releases did not require it. */
   readonly lacking?: readonly string[];
   /** The stores that the file names, if none of them got a call. */
   readonly unusedStores?: readonly string[];

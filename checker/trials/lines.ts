@@ -1,4 +1,5 @@
-// What an exploration records in its history. The folders next to this file draw the conclusions.
+// What `explore` records in its history. A trial sends a race, or a request with a fault, to fresh objects, and a snapshot then
+// reads them. A stand-in is Whitewater's mock of an outside service. The folders next to this file draw the conclusions.
 
 /** The line `exploration`, which comes first. */
 export type ExplorationLine = {

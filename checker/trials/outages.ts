@@ -5,12 +5,12 @@
 // A later outage of that kind after a similar fault has the same cause, and needs no boots of its own.
 import { causeOf, type OutageLine, type RestartLine, type Trial } from "./lines.ts";
 
-/** One suspect of an outage. `length` is the number of trials in its boot. */
+/** One suspect of an outage: a trial of `explore` that may have caused it. `length` is the number of trials in its boot. */
 type Suspicion = OutageLine & { readonly trial: Trial; readonly length: number };
 type Recurrence = Suspicion & { readonly count: number };
 
 export class Outages {
-  /** The exits that cost no boot. */
+  /** The exits after which a service's `restart` policy restarted it, so that `explore` needed no fresh boot. */
   readonly restarts: RestartLine[] = [];
   readonly #trials: ReadonlyMap<number, Trial>;
   readonly #familyOf: (trial: Trial) => string;

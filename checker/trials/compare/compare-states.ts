@@ -1,4 +1,5 @@
-// The differences between a trial and one legal state.
+// Lists the differences between a trial of `explore` (a race or a fault) and one legal state, which is the state of a control. A
+// control sends the calls one after the other, without a fault. Its order names the actors that it runs, such as `01`.
 import { fieldOf, type Location, parentOf, placesIn, valuesAt } from "../normalize/places.ts";
 import { idText } from "../normalize/states.ts";
 import { phrase, textOf } from "../normalize/values.ts";
@@ -7,7 +8,7 @@ import { byDamage, type Difference, damageOf, differences } from "./differences.
 
 export type IsIgnored = (difference: Difference) => boolean;
 
-/** Such as the TTL of a key that never expires, or the invoice `INV-0`. */
+/** What a program writes when it has no value, such as the TTL of a key that never expires, or the invoice `INV-0`. */
 const noValue = /^(-1|"[A-Z]+-0+")$/;
 
 export function compareStates(
@@ -45,7 +46,7 @@ function isOthersEffect({ read, path }: Difference, { reads }: ObservedTrial): b
   return reads[read]?.isCounted === true && path.includes("[]");
 }
 
-/** A call whose `absent` is true may leave traces. */
+/** If the `absent` of a rejected call is true, that call may leave harmless data behind, such as a cancelled order. */
 function isTrace(difference: Difference, { reads, fault }: ObservedTrial): boolean {
   const { isAbsent, isStrict } = reads[difference.read] ?? {};
   // After a fault, an order may be absent although its price has left the wallet.

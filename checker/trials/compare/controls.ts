@@ -1,4 +1,6 @@
-// The controls of a pair say which states are legal, and which fields cannot be compared.
+// A pair is what `explore` tests: two actors that race, or one operation with faults. Its controls send the same calls one after
+// the other, without a fault. They show which states are legal, and which fields vary anyway and so cannot be compared. Controls
+// are equal if they have the same order and the same outcomes.
 import { plural } from "../../base/plural.ts";
 import type { ExplorationLine, PlannedPair, Trial } from "../lines.ts";
 import {
@@ -15,7 +17,9 @@ import { isContainer, marksOf, textOf } from "../normalize/values.ts";
 import { differences } from "./differences.ts";
 import { aspectsOf, isUnstable } from "./variation.ts";
 
-/** `retried` is the state after its follow-up. `mayBeImpossible` is that of its fault. */
+/**
+ * A trial with its normalized snapshot. `retried` is the state after Whitewater's retry. `mayBeImpossible` is that of its fault.
+ */
 export type ObservedTrial = Trial & {
   readonly state: State;
   readonly retried: State;

@@ -3,6 +3,9 @@ import { type OutageLine, responsePrefix } from "../lines.ts";
 import { isItem, type Location, type Place, type State } from "../normalize/places.ts";
 import { isSameShape, marksOf, numberOf, textOf, type Values } from "../normalize/values.ts";
 
+// Compares two normalized snapshots of `explore` place by place, and classifies each difference as a kind of damage. A place is a
+// read with a path into its response. The empty path is the status, and `[‹edit.title›]` is the item with that unique value.
+
 export type Difference = Location & {
   readonly expected: Values;
   readonly observed: Values;
@@ -73,7 +76,7 @@ export type Damage =
   | "impossible-state"
   | "wrong-number";
 
-/** The worst comes first. */
+/** The worst comes first, because `rankOf` uses the order of the keys. */
 export const damageClasses: Readonly<Record<Damage, AnomalyClassText>> = {
   "unreadable-data": {
     title: "Unreadable data",

@@ -1,4 +1,6 @@
-// A trial can equal a legal state place by place, and still differ in one of these ways.
+// A trial of `explore` can equal a control (the same calls without a race or a fault) place by place, and still differ from it:
+// by an error that `errorIf` matches, mixed rows, a shifted time, a failed follow-up, or an effect that a retry repeats. `equals`
+// are the controls of one order. The follow-up is a last request: a retry, or the creation of a name that was freed.
 import {
   fieldOf,
   isItem,

@@ -1,4 +1,5 @@
-// The comparison ignores a whole text if a part of it varies. This rule looks at what that hides.
+// `explore` ignores a whole string if a part of it varies among the controls, which are the trials without a race or a fault.
+// This rule finds a number inside such a string that is the same in all controls, but differs in the trial.
 import { type Located, valuesAt } from "../normalize/places.ts";
 import { lacking, phrase, textOf, type Values } from "../normalize/values.ts";
 import type { IsIgnored } from "./compare-states.ts";

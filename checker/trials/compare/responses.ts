@@ -1,4 +1,6 @@
-// What the responses of a race show, whatever state it leaves. The response of a read is a part of that state instead.
+// Finds the responses that two racing requests get, but never get in the controls, which send them one after the other: two
+// successes, the same result twice, or a new failure. The response of a racing read is compared as a part of the state instead. A
+// `sweep` injects a fault, so its request may fail.
 
 import { type Trial, type TrialCall, writesOf } from "../lines.ts";
 import { hasTime } from "../normalize/states.ts";

@@ -1,11 +1,12 @@
-// The comparison rounds times to days. Within a day, a time must be as far from its own trial as those of the controls are from theirs.
+// `explore` compares times rounded to days, and this rule finds smaller shifts. If a token expires one hour after each control (a
+// trial without a race or a fault), it must also expire one hour after the trial under test.
 import { type Located, valuesAt } from "../normalize/places.ts";
 import { anyTime } from "../normalize/states.ts";
 import { phrase, textOf } from "../normalize/values.ts";
 import type { ObservedTrial } from "./controls.ts";
 import type { Difference } from "./differences.ts";
 
-/** Applications round a time to seconds, and some show the present in minutes. */
+/** The tolerances. Applications round a time to seconds, and some show the present in minutes. */
 const secondsMs = 2000;
 const minuteMs = 60_000;
 

@@ -1,4 +1,5 @@
-// Ignores no more than varies. A list of random ids still has its length, and a page with a random token still has its counts.
+// Decides which aspects of a field vary among the controls of `explore` (its trials without a race or a fault), so that only
+// those are ignored. A list of random ids still has its length, and a page with a random token still has its counts.
 import { isReference } from "../normalize/names.ts";
 import { nameOf } from "../normalize/places.ts";
 import { isSameShape, lacking, type Values } from "../normalize/values.ts";

@@ -1,4 +1,6 @@
-// What an exploration has tested. A pair or a fault counts only if its damage could have shown.
+// What `explore` has tested. A pair (two actors that race) or a fault counts only if its damage could have shown. A sweep is the
+// pair that stands for the faults at one operation's calls. A control is a trial without a race or a fault. In a forced order, a
+// hold stops one actor at a call while the other runs. The status `held` is unrelated: it means passed.
 import { plural } from "../../base/plural.ts";
 import { comparedFields, type ObservedTrial, usualControls } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
@@ -283,6 +285,7 @@ function withAdviceOnReads(clause: string, { learned }: Comparison): Why {
     : `${clause}. Add one to \`explore.reads\``;
 }
 
+/** Why the trials of a pair could not have shown damage, although they passed. Undefined if they could. */
 function whyBlind(comparison: Comparison, effects: Effects, run: ExplorationRun): Why | undefined {
   const { pair, learned, passed } = comparison;
   const isIgnored = run.exploration.ignoredIn(pair);

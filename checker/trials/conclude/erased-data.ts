@@ -1,4 +1,5 @@
-// A restart that erases data also erases that of the controls. They then agree with any trial, or seem to vary.
+// Detects that a service which `explore` killed has lost older data when it restarted. That also erases the data of the controls
+// (the trials without a race or a fault), which then agree with any trial, or seem to vary.
 import { isComplete, marksIn, type ObservedTrial, usualControls } from "../compare/controls.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import type { PlannedPair, Trial } from "../lines.ts";

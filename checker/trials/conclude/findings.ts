@@ -39,6 +39,9 @@ import {
   shortRead,
 } from "./words.ts";
 
+// Turns the confirmed deviations and outages of `explore` into the anomalies of the report. A deviation is a trial that ended in
+// no legal state, and its `lead` is its worst difference. A pair is two actors that race, or one operation with faults.
+
 /** What one pair or fault did in `count` of its `total` trials. An outage has no `deviation`. */
 type Found = Pick<Occurrence, "code" | "name" | "isAccepted" | "only"> & {
   readonly pair: PlannedPair;
@@ -49,10 +52,11 @@ type Found = Pick<Occurrence, "code" | "name" | "isAccepted" | "only"> & {
   readonly total: number;
   readonly deviation?: Deviation;
   readonly explained?: Explained;
-  /** The call after which the finding is named, with its operation. */
+  /** In a forced order: the call that followed the other actor's writes, with its operation. The finding is named after it. */
   readonly lateCall?: string;
   /** For a partial write: the rule of `explore.accept` that allows it. */
   readonly accept?: string;
+  // `shownBy` is the compared field that shows the damage. A saved regression test counts only while that field is compared.
   readonly watched?: { readonly shownBy?: string };
 };
 

@@ -1,4 +1,5 @@
-// The results that are no difference between one trial and a legal state.
+// The results of `explore` that are not a difference between one trial and a legal state. `decide/table.ts` has the others. These
+// rows hold only the outcome and the texts for users, and `results.ts` and `findings.ts` decide when each applies.
 import { type Code, type Row, table } from "../decide/table.ts";
 
 type OtherCode =

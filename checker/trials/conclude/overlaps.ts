@@ -1,4 +1,6 @@
-// Finds the reads of a forced order that came before a write of the other actor, and the writes that may have relied on them.
+// In a forced order, `explore` stops one of two racing actors at a call while the other runs. This file searches the trace of
+// their calls for reads that missed a write of the other actor, and for the writes that may have relied on those reads. A `slot`
+// identifies an actor, and a target is a table, a key or a path.
 import type { Deviation } from "../decide/compare-trials.ts";
 import type { CallFacts, TracedCall } from "../lines.ts";
 import { plain, writtenWordsOf } from "../normalize/names.ts";

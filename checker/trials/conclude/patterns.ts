@@ -1,5 +1,7 @@
-// Names the mistake that a forced order shows. The calls only tell which tables were used, and not which rows. So a pattern also
-// needs the kind of damage that it causes, and gets no name if its calls are ambiguous.
+// Names the mistake behind a race, such as check-then-act, from the calls of a forced order (one actor stops while the other
+// runs). The calls only tell which tables were used, and not which rows. So a pattern also needs the kind of damage that it
+// causes, and gets no name if its calls are ambiguous. An overlap is an actor's `read`, the other actor's write that it missed
+// (`rival`), and the first actor's later `write`. A `slot` identifies an actor.
 import type { Damage } from "../compare/differences.ts";
 import type { Deviation } from "../decide/compare-trials.ts";
 import { type FailureKind, type PlannedPair, roleOf } from "../lines.ts";
@@ -131,6 +133,7 @@ function succeedsTwice({ differences }: Deviation): boolean {
   return differences.some(({ source }) => source === "successes" || source === "repeat");
 }
 
+/** Whether the call is an HTTP request, whose target is a path. */
 function isOutside({ targets }: TracedStep): boolean {
   return targets.some((target) => target.startsWith("/"));
 }

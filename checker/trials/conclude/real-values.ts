@@ -30,7 +30,7 @@ export function realValues(trial: Trial, { ops, completions }: Recorded): (text:
   return (text) => text.replaceAll(/‹[^‹›]+›|\{[\w#.]+\}/g, (name) => values.get(name) ?? name);
 }
 
-/** In the order in which the calls of one operation got their numbers. The calls that only use up places have none. */
+/** In the order that numbers the calls of one operation (`like`, `like#2`). Fillers, which only use up a limit, have no number. */
 function labelledCalls({ scenario, setup, calls }: Trial): TrialCall[] {
   const { setup: first = [], fillers = 0, actors = [] } = scenario ?? {};
   const filling = fillers * (1 + (actors[1]?.steps?.length ?? 0));

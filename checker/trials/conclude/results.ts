@@ -1,4 +1,6 @@
-// All that an exploration saw, grouped by cause. The verdict and the status of each pair and fault follow from this list.
+// Lists all results of `explore`, grouped by outcome and name. The verdict and the status of each pair and fault follow from this
+// list. A pair is two actors that race, or one operation with faults. A control is a trial without a race or a fault, and a
+// deviation is a trial that ended in no legal state. A result's row has its outcome and its default advice.
 import { plural } from "../../base/plural.ts";
 import { problemOf } from "../decide/accept-rules.ts";
 import type { Comparison } from "../decide/compare-trials.ts";

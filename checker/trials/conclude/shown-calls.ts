@@ -1,4 +1,5 @@
-// Chooses the calls that a finding shows, and says which part each had, and where the code makes it.
+// Chooses the calls between services that a finding of `explore` shows, and says which part each had, and where the code makes
+// it. `hit` is the position in the trace of the call that Whitewater failed or held, which is the first call with a `note`.
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Damage } from "../compare/differences.ts";
 import type { Deviation } from "../decide/compare-trials.ts";
@@ -69,6 +70,7 @@ function troubleOf({ failure, isBlocked }: Partial<CallFacts> = {}): string | un
   return isBlocked && "blocked";
 }
 
+/** Lower ranks are shown first: commits, then writes, then reads. Rank 0 is for the calls that are always shown. */
 function rankOf({ verb, kind }: CallFacts): number {
   if (verb === "COMMIT") return 1;
   return kind === "read" ? 3 : 2;

@@ -6,7 +6,7 @@ import { textOf } from "../normalize/values.ts";
 import { type Coverage, coverageOf } from "./coverage.ts";
 import { type ExplorationRun, placesOf, type TrialResult } from "./results.ts";
 
-/** The `stats` of the check. Runs of commit ea1566a2 lack `results` and `guesses`. */
+/** The `stats` of the `trials` checker: what `explore` has tested, found and ignored. Older runs lack `results` and `guesses`. */
 export type ExplorationStats = Coverage & {
   /** The worst comes first. */
   readonly results?: readonly TrialResult[];

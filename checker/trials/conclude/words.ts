@@ -12,6 +12,9 @@ import {
 import { isItem, pathText } from "../normalize/places.ts";
 import { lacking, type Values } from "../normalize/values.ts";
 
+// The wording of the results of `explore`: what differed, and which race or fault caused it. A `read` is the name of one request
+// of the snapshot. A pair is a race of two actors, a request that is sent twice, or a sweep of faults over one operation.
+
 const valueCharsMax = 120;
 const readCharsMax = 70;
 

@@ -1,4 +1,6 @@
-// The rules of `explore.accept`, such as `state=failed`. Each accepts some results of the table.
+// Applies the rules of `explore.accept`, such as `state=failed`, with which a user allows a difference after a fault. They never
+// apply to a race. `code` is the row of `table.ts` that the difference got, and each code has its own forms of rule. A failure
+// sign is a value with which the application may have recorded a failure.
 import type { Difference } from "../compare/differences.ts";
 import type { ExplorationLine } from "../lines.ts";
 import { isItem, listNameOf, nameOf, placesWithin } from "../normalize/places.ts";

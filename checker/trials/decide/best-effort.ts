@@ -1,4 +1,7 @@
-// Applications may write feeds and notifications on a best-effort basis. Only the user knows whether a list or a route is one of those.
+// Applications may write feeds and notifications on a best-effort basis, and only the user knows whether a list or a route is one
+// of those. These rules recognize such differences, which `explore` reports as undecided rather than as findings. A stand-in is
+// Whitewater's mock of an outside service, and its effects are the requests that it carried out. A control is a trial without a
+// race or a fault, and `nearest` is the control that the trial is compared with.
 import type { ObservedTrial } from "../compare/controls.ts";
 import { type Difference, differences, growthOf } from "../compare/differences.ts";
 import { hasFailed, placeholdersIn, resultRead } from "../lines.ts";

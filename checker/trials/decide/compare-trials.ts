@@ -1,4 +1,6 @@
-// Judges each trial of a pair, and confirms a finding by its recurrence.
+// Checks each trial of a pair (two actors that race, or one operation with faults), and confirms a finding by its recurrence. The
+// legal states are those of the controls, which send the calls one after the other without a fault. An order names the actors of
+// a control, such as `01`. A result is open if it is a finding or undecided.
 import {
   acknowledgesAll,
   type LearnedControls,

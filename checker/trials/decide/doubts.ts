@@ -1,4 +1,5 @@
-// The differences that a correct application may cause too. A doubt turns a finding into an undecided result, and never into a pass.
+// The differences between a trial of `explore` and a legal state that a correct application may cause too. A doubt turns a
+// finding into an undecided result, and never into a pass.
 import { type Difference, damageOf, stateDamageOf } from "../compare/differences.ts";
 import { suggests } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf } from "../normalize/places.ts";
@@ -8,6 +9,7 @@ import { isRepeatedEffect, type LabelledDifference } from "./labels.ts";
 import { showsLaterState } from "./later-state.ts";
 import type { RuleContext } from "./rule-context.ts";
 
+/** The advice for each check whose differences are always in doubt. */
 const bySource: Partial<Record<NonNullable<Difference["source"]>, string>> = {
   errorIf: "If that error is harmless, as in the record of a failed job, exclude it from `errorIf`",
   retry: "A lock may expire later. If so, raise `timeouts.recovery`",
@@ -40,12 +42,14 @@ export function mayRepeat(one: LabelledDifference, context: RuleContext): boolea
   return hasFault && one.label === "repeated" && isLog;
 }
 
+/** Whether a number differs whose name suggests that a wait or a retry changes it, such as `attempts` or `elapsed`. */
 export function isNoisy(difference: Difference, { pair }: RuleContext): boolean {
   const name = nameOf(difference);
   const mayGrow = suggests(name, "measure") || (pair.kind !== "race" && suggests(name, "version"));
   return mayGrow && !isItem(difference) && stateDamageOf(difference) === "wrong-number";
 }
 
+/** Whether the race differs only in that a background job saw the final state, and not the state between the two calls. */
 function isLater(difference: Difference, context: RuleContext): boolean {
   const { hasFault, trial, differences } = context;
   const { isStrict, responseTo } = trial.reads[difference.read] ?? {};

@@ -1,4 +1,6 @@
-// A read and a worker have many steps by nature, so another actor may rightly come between two of them.
+// Recognizes two kinds of difference in a race of `explore` that need not be bugs. A read and a background worker have many steps
+// by nature, so another actor may rightly come between two of them. No control shows that, because a control runs the actors one
+// after the other, in the order `01` or `10`.
 import type { ObservedTrial } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import { writesOf } from "../lines.ts";

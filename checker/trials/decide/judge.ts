@@ -28,7 +28,7 @@ import {
 import type { PairContext, RuleContext } from "./rule-context.ts";
 import { type Code, codeOf, type Outcome, table } from "./table.ts";
 
-/** What the first fitting row of `table.ts` says about one difference. */
+/** What the first fitting row of `table.ts` says about one difference from a control (a trial without a race or a fault). */
 export type DifferenceResult = {
   readonly difference: LabelledDifference;
   readonly code: Code;
@@ -46,6 +46,7 @@ export type TrialEvaluation = {
 
 const severities = { accepted: 1, warning: 1, undecided: 2, finding: 3 } as const;
 
+/** Whether a result keeps the trial from passing: it is a finding or undecided. */
 export function isOpen({ outcome }: DifferenceResult): boolean {
   return severities[outcome] > 1;
 }
@@ -140,7 +141,8 @@ function evaluate(context: RuleContext): TrialEvaluation {
   const first = context.differences.map((one) => resultOf(one, context));
   const results = first.map((one) => sharedResultOf(one, first, context) ?? one);
   const doubted = results.filter(({ code }) => code === "gave-up" || code === "new-value");
-  // The signs lead, also from inside a new item. They form one result with the undone work that they may explain.
+  // The signs that the application recorded a failure come first, also from inside a new item. They form one result with the
+  // undone work that they may explain.
   const code = doubted.some((one) => one.code === "gave-up") ? "gave-up" : "new-value";
   const failureSigns = (doubted[0] ? context.failureSigns : []).map((one) =>
     resultOf(one, context, code),

@@ -1,4 +1,6 @@
-// Each difference from a legal state gets one label.
+// Labels each difference between a trial of `explore` and a legal state. The rows of `table.ts` then decide by that label. The
+// legal states are those of the controls, which have no race and no fault. `before` and `after` are the states without and with
+// the operation. A failure sign is a value with which the application may have recorded a failure, such as a refund.
 import { type Difference, damageOf, growthOf } from "../compare/differences.ts";
 import { resultRead } from "../lines.ts";
 import { fieldOf, isItem, isWithin, valuesAt } from "../normalize/places.ts";

@@ -1,5 +1,6 @@
-// Two atomic calls can still leave a state that no control has. For example, each edit starts a job that indexes the current
-// title. After two quick edits, both jobs index the second title.
+// Two atomic calls that race can still leave a state that no control (the same calls, one after the other) has. For example, each
+// edit starts a job that indexes the current title. After two quick edits, both jobs index the second title. `explore` reports
+// such a state as undecided rather than as a finding.
 import type { ObservedTrial } from "../compare/controls.ts";
 import { type Difference, growthOf } from "../compare/differences.ts";
 import { placeholdersIn } from "../lines.ts";
@@ -56,6 +57,7 @@ export function showsLaterState(
   });
 }
 
+/** The unique values that identify a list item, as placeholders such as `‹edit.title›`. */
 function keyOf({ path }: Location): string[] {
   return placeholdersIn(path.at(-1) ?? "");
 }

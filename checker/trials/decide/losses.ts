@@ -1,4 +1,6 @@
-// Work that stops halfway may mix the legal states, but it must not lose what all of them have.
+// Decides whether a trial of `explore` has lost data. Work that stops halfway may mix the legal states, which are those of the
+// controls (trials without a race or a fault), but it must not lose what all of them have. A datum is a mark, which is the
+// placeholder of a unique value such as `‹edit.title›`, or else a field with its value, such as `state="paid"`.
 import { isRefused, type ObservedTrial } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import {

@@ -1,5 +1,6 @@
-// A batch that fails between two commits leaves some fields as they were, and others as it wrote them. Each point of failure
-// leaves another state, but all have one cause.
+// Recognizes a partial write in a trial of `explore`. A batch that fails between two commits leaves some fields as they were, and
+// others as it wrote them. Each point of failure leaves another state, but all have one cause and get one name. The legal states
+// are those that the calls leave without a race or a fault. A gap is a row that lacks a field.
 import type { ObservedTrial } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import { originalOf } from "../lines.ts";

@@ -1,4 +1,6 @@
-// An application may record that it gave up. That may explain the work which it left undone, but no damage to older data.
+// After a fault of `explore`, an application may record that it gave up, as with `state: failed`. Such a value is a failure sign.
+// It may explain the work that was left undone, but no damage to older data. A control is a trial without a fault, and `known`
+// gives the values that the controls have in a field.
 import type { ObservedTrial } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import { suggests } from "../normalize/names.ts";

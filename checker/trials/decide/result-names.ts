@@ -1,4 +1,5 @@
-// Users keep these names in their baselines, so each must keep accepting its result. A name is `CODE, OPERATION, SUBJECT`.
+// Names the results of `explore`. A name is `CODE, OPERATION, SUBJECT`, where a finding has its damage as the code, and a race
+// has `race` as the operation. Users list the names that they accept in a baseline, so a change here must keep old names working.
 import {
   type Damage,
   type Difference,
@@ -74,7 +75,10 @@ export function findingName(difference: Difference, { pair, plan }: RuleContext)
   return `${kind}, ${whoIn(pair, plan)}, ${place}`;
 }
 
-/** One call can damage other fields in each pair, so the findings of forced orders have its name. */
+/**
+ * The late call of a forced order followed the other actor's writes. It can damage other fields in each pair, so it names the
+ * finding.
+ */
 export function lateCallName({ lateCall }: Trial, plan: ExplorationLine): string | undefined {
   return lateCall && `late-call, ${originalOf(lateCall.f, plan)}, ${lateCall.call}`;
 }

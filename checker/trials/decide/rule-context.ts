@@ -1,4 +1,6 @@
-// What the rules of `table.ts` may look at when they decide a difference.
+// What the rules of `table.ts` may look at when they decide a difference between a trial of `explore` and a legal state. A pair
+// is two actors that race, or one operation with faults (a `sweep`). Its controls give the legal states: they run the actors one
+// after the other without a fault. The order `0` runs only the first actor, and the empty order runs none.
 import type { IsIgnored } from "../compare/compare-states.ts";
 import type { Controlled, ObservedTrial } from "../compare/controls.ts";
 import { type Difference, differences } from "../compare/differences.ts";

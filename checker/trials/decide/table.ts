@@ -1,5 +1,7 @@
-// The first row that applies decides a difference. The worst difference decides its trial. Only a response can be a warning, because
-// every other difference has lasted until the final snapshot.
+// The decision table of `explore`. It classifies each difference between a trial and the state of a control, which has no race
+// and no fault. The first row that applies decides a difference, and the worst difference decides its trial. Only a response can
+// be a warning, because every other difference has lasted until the final snapshot. A difference has a `source` if a special
+// check found it, and not the comparison of two states. A failure sign is a value such as `state: failed`.
 import { damageOf, growthOf } from "../compare/differences.ts";
 import { isMissingEntry, isUnpromised } from "./best-effort.ts";
 import { doubtAbout, mayRepeat } from "./doubts.ts";

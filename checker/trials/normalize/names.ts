@@ -1,5 +1,5 @@
-// All that Whitewater guesses from a name. Ids and times help to normalize a response. A guess from the words of a name can
-// otherwise only turn a finding into an undecided result.
+// All that `explore` guesses from the name of a field in a response. Ids and times help to normalize the response. A guess from
+// the words of a name can otherwise only turn a finding into an undecided result.
 import type { Value } from "./values.ts";
 
 type Guess = {

@@ -1,5 +1,8 @@
 import type { Values } from "./values.ts";
 
+// `explore` compares snapshots as trees of places, one tree for each read (a named request). This file navigates and names them.
+// A placeholder or mark, such as `‹edit.title›`, stands for a unique value that the trial sent.
+
 /** One place in a response. List items with the same placeholders share a place, which then has several `values`. */
 export type Place = {
   readonly values: Values;

@@ -1,4 +1,6 @@
-// A state is a snapshot in a form that does not depend on the time, on generated ids or on the order of lists.
+// Normalizes the responses that follow a trial of `explore` (its snapshot), so that two trials can be compared. The result is a
+// state, which does not depend on the time, on generated ids or on the order of lists. A list item is keyed by the placeholders
+// of the unique values in it, such as `‹edit.title›`.
 import { isObject } from "../../base/json.ts";
 import { plural } from "../../base/plural.ts";
 import { type ExplorationLine, type Observation, placeholdersIn, type Trial } from "../lines.ts";
@@ -8,6 +10,7 @@ import { aList, anObject, typed, type Value } from "./values.ts";
 
 const noParts: Place["parts"] = new Map();
 
+/** The start of every normalized time, as in `(a time)` and `(a time 30 days ahead)`. */
 export const anyTime = "(a time";
 const dayMs = 86_400_000;
 const timePattern =

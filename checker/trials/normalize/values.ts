@@ -5,7 +5,7 @@ export type Value = {
   readonly type: "object" | "list" | "null" | "boolean" | "number" | "text" | "time";
   /** As reports show it. Equal values have equal texts. */
   readonly text: string;
-  /** The placeholders of the trial's unique values in it. */
+  /** The placeholders in it, such as `‹edit.title›`. Each stands for a unique value that a trial of `explore` sent. */
   readonly marks: readonly string[];
   /** NaN unless it is a number. Decimals often come as strings. */
   readonly number: number;
