@@ -12,6 +12,9 @@ import type { TransactionOptions } from "./parse-options.ts";
 import { searchedRules } from "./search/rules.ts";
 import { visibilityAnomalies } from "./weak/check-visibility.ts";
 
+// A level is proven if it certainly holds, and has fallen if an anomaly excludes it. A witness is an order of the transactions
+// that explains the history at some level. Sets of levels are bit masks.
+
 export type { TransactionOptions };
 
 /** One event of an order that explains a history. `run` is a begin and a commit at once. */

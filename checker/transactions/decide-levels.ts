@@ -22,6 +22,10 @@ import { Tally } from "./tally.ts";
 import { checkVisibility, visibilityAnomalies } from "./weak/check-visibility.ts";
 import { findUnrepeatable, readsAndWritesOf } from "./weak/outside-reads.ts";
 
+// A level has fallen if an anomaly excludes it, and is open if it can be checked and has not fallen. A witness is an order of the
+// transactions that proves a level. A finding is an anomaly that shows without a cycle, but `tally.findings` has the anomalies of
+// any kind that violate the requested level. Strays are reads of a list that contradict the other reads of its key.
+
 /** Decides as many isolation levels as it can for one history. Cheap and well-known anomalies come first. */
 export class LevelDecision {
   readonly tally: Tally;

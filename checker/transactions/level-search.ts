@@ -15,7 +15,10 @@ import { shrink } from "./search/shrink.ts";
 /** A larger set of transactions is listed without an argument. */
 const explainedRowsMax = 100;
 
-/** Searches one history for a witness of each level. The history must have no anomaly that shows without a cycle. */
+/**
+ * Searches one history for a witness of each isolation level, which is an order of its transactions that explains every read. The
+ * history must have no anomaly that shows without a cycle. A footprint has the reads and writes that the search must order.
+ */
 export class LevelSearch {
   /** The levels that a replayed witness proves. */
   proven: LevelSet = 0;

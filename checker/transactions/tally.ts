@@ -13,6 +13,7 @@ export class Tally {
   readonly findings: Findings = new Findings(explainedMax);
   /** The anomalies that would have violated the requested level, had they not been allowed. */
   readonly allowed: Set<AnomalyName> = new Set();
+  /** The isolation levels that some anomaly excludes. */
   fallen: LevelSet = 0;
   /** The levels that need more than the history records. */
   readonly unchecked: LevelSet;

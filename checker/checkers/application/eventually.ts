@@ -27,8 +27,9 @@ const reasonsMax = 4;
 const parts = [part("all-calls", "the final state of every call")];
 
 /**
- * Checks that each object ends in the state that one of its last calls expects. The run evaluates the expressions, and records
- * their values in `lookups` lines. A `drain` line says how the wait for the system ended.
+ * Checks that each object of an application ends in the state that one of its last calls expects. A lookup is a request that
+ * reads one object. The run evaluates the `eventually` expressions on the responses, and records their values in `lookups` lines.
+ * A `drain` line says how the wait for the system ended. A doubt is an assumption that would make a decision wrong.
  */
 export const checker: Checker = {
   name: "eventually",
@@ -112,6 +113,7 @@ function readEvidence(
   all: ReadonlyMap<number, RecordedCall>,
 ): Evidence {
   const ops = history.slice(0, drain.index);
+  // The control is the rest of the history, which has no faults. It shows whether the system drops old objects by itself.
   const control = drain.value.stage === "end" ? history.slice(drain.index) : [];
   const lines = checkedLines.named(ops, "lookups").map(({ value }) => value);
   const rules = lines.at(-1)?.rules ?? {};

@@ -133,7 +133,7 @@ function exceptionsIn({ results = [], ignored }: ExplorationStats): string {
   return some[0] ? `, apart from ${some.join(" and ")}` : "";
 }
 
-/** After Ctrl-C, the user should still learn what the progress lines have announced. */
+/** A recurring difference in snapshots from before the background work ended. After Ctrl-C, the user should still learn of it. */
 function unsettledDifference(ops: readonly Op[], all: readonly TestStatus[]): string | undefined {
   const early = new Exploration("all");
   for (const op of ops) early.push(op);
@@ -148,6 +148,7 @@ function unsettledDifference(ops: readonly Op[], all: readonly TestStatus[]): st
   );
 }
 
+/** For each part of the check: how much was tested, or a clause that says what was not. The status `held` means passed. */
 function witnessesIn(stats: ExplorationStats, unfinished: readonly string[]) {
   const { operations, pairs, orders = [], lateWriters = [] } = stats;
   const { faults = [], leftOut = [], ignored, trials } = stats;

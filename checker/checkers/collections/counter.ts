@@ -38,7 +38,7 @@ export const checker: Checker = columnChecker({
   checkOperations: withSettling(checkCounter),
 });
 
-/** `isSettled` selects the reads that must have caught up. */
+/** `isSettled` selects the reads that must have caught up. `convergence` passes it in place of `settledMs`. */
 export function checkCounter(
   operations: Operations,
   { settledMs }: CheckOptions,

@@ -39,7 +39,7 @@ export const checker: Checker = columnChecker({
   functions: ["enqueue", "dequeue", "drain"],
   parts: () => [part("all-delivered", "delivery of every acknowledged element")],
   checkOperations,
-  // Such a queue may hide a message for a while.
+  // Such a queue may hide a message for a while, so an apparent loss is a reason to keep waiting.
   awaits: ({ delivery }) =>
     delivery === "at-least-once" ? ({ stats }) => Number(stats?.["lost"]) > 0 : undefined,
 });

@@ -1,5 +1,6 @@
 import type { Budget } from "../../contracts/checker.ts";
 
+/** The number of steps between two calls of `shouldStop`. */
 const stepsUnasked = 4096;
 
 /** Counts the steps of a search against a budget, and against a built-in cap because the budget may have no limit. */

@@ -20,8 +20,9 @@ type Account = {
 const wholeTransfersMax = 8;
 
 /**
- * Narrows down the balances with which one bank can have started. It takes each transfer at its call, and each read at its
- * return. A read may include any of the transfers so far, because a bank promises no freshness.
+ * For the `bank` checker: narrows down the balances with which one bank can have started, and rejects a read that fits none. It
+ * takes each transfer at its call, and each read at its return. A read may include any of the transfers so far, because a bank
+ * promises no freshness.
  */
 export class Ledger {
   readonly #accounts: Account[] = [];

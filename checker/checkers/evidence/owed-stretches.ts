@@ -3,6 +3,10 @@ import { checkedLines } from "../../history/nemesis-lines.ts";
 import { askedNs, type Period, type Stretch } from "../../history/outages.ts";
 import { majorityIn } from "./excuses.ts";
 
+// Finds the times in which a system owes service, so that an outage counts against it. An excuse is a time in which it does not,
+// such as the loss of a majority. The nemesis lines `inject`, `healed` and `judge` mark the start of a fault, its removal, and
+// the verification that it has healed.
+
 /** The times that no excuse covers. */
 export function owedBetween(excused: readonly Stretch[]): Stretch[] {
   return [...new Set([0, ...excused.map(({ toNs }) => toNs)])].flatMap((fromNs) => {

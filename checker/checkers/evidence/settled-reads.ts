@@ -4,7 +4,7 @@ import { part, type ShownResult } from "../../contracts/parts.ts";
 import { never, type Operations, outcomes } from "../../history/operations.ts";
 import { hasAnswer, isReadAt, isReadFunction } from "./reads.ts";
 
-/** The option that selects which reads a checker considers. */
+/** The option `settled`. A read is settled if it starts that long after the last write, and only settled reads must be fresh. */
 export const settledOption = {
   type: "number",
   minimum: 0,

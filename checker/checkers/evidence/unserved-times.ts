@@ -13,8 +13,9 @@ export type UnservedTimes = {
 };
 
 /**
- * Finds the outages of all requests together, however short, in time order. Time in which no service was owed is excluded.
- * With `longest`, it may leave out those that are shorter than an earlier one, which is much faster.
+ * Finds the outages of all requests together, however short, in time order. Time without a connected majority is excluded,
+ * because no service is owed then. With `longest`, it may leave out those that are shorter than an earlier one, which is much
+ * faster.
  */
 export function unservedTimes(wanted: "all" | "longest" = "all"): UnservedTimes {
   const lanes = new Lanes(undefined, 0);

@@ -31,6 +31,10 @@ import {
 import { Stalls } from "../evidence/stalls.ts";
 import { checkStaleness } from "./staleness.ts";
 
+/**
+ * How one model is checked. A side is the final reads of a key that returned one value. `check` decides whether reads lack a
+ * write, `witnesses` picks the reads that must all lack it for a loss, and `lag` replaces the default wording of a loss.
+ */
 type DataType = Comparison &
   Pick<Replicas, "witnesses"> & {
     readonly check: typeof checkSet;

@@ -47,7 +47,7 @@ export const checker: Checker = columnChecker({
   checkOperations,
 });
 
-/** `-Infinity` for a value that does not exist yet. */
+/** The number that a response had. It is `-Infinity` for a value that does not exist yet. */
 type Level = number | bigint;
 /** `values` has the name "" for a plain number. */
 type Response = Operation & { readonly values: ReadonlyMap<string, Level> };

@@ -11,7 +11,8 @@ import { Stalls } from "../evidence/stalls.ts";
 const withinMsDefault = 10_000;
 
 /**
- * Checks that a core of the cluster serves requests again within a bound once it is permanently healed.
+ * Checks that a core of the cluster (the nodes that were reconnected) serves requests again within a bound once it is
+ * permanently healed.
  *
  * The nemesis line `liveness` in a run's last phase reports milliseconds since the core was healed, or null if the event did
  * not happen: `writtenMs` until a mutation was acknowledged, `caughtUpMs` until there was a leader and every live node had
@@ -20,7 +21,7 @@ const withinMsDefault = 10_000;
  * With `idle`, `idleMs` is the time until the core had caught up without any request. `compared` is false if the nodes
  * report no log positions.
  * `deposed` describes how `leader`, which the whole core heard from in `term`, lost its leadership; an isolated node must not
- * cause that (thesis §9.6). The verdict is `unknown` if the run ended before this line, or if a stall explains the delay.
+ * cause that (Raft thesis §9.6). The verdict is `unknown` if the run ended before this line, or if a stall explains the delay.
  */
 const parts = [part("caught-up", "the catch-up of the replicas", "the replicas were not compared")];
 

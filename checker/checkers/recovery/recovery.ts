@@ -11,6 +11,10 @@ import { majorityIn } from "../evidence/excuses.ts";
 import { type Recovery, recoveriesIn } from "../evidence/owed-stretches.ts";
 import { Stalls } from "../evidence/stalls.ts";
 
+// A lane is one kind of request: all requests together, or the reads or the writes of a shard or of the whole system. `Unserved`
+// has the requests that waited in a lane between two served ones, `last` and `next`. A recovery's `calms` are the lines from
+// which no fault was active, and `changes` are the lines that begin or end a fault.
+
 const withinMsDefault = 10_000;
 
 const nsPerMs = 1_000_000;

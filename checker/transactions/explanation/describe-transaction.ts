@@ -36,7 +36,7 @@ export function versionValue(
   return JSON.parse(version === nothing ? initialText : valueText(version));
 }
 
-/** What a read showed: a list, or the value of a register. */
+/** What the read `at` returned: a list, or a register's value. A list is a prefix of its key's trunk, unless it is in `strays`. */
 export function readAt(transactions: Transactions, at: number): unknown {
   const { keyKind, key, value, strays, trunks } = transactions;
   const seen = value[at] as number;

@@ -8,6 +8,9 @@ import { explainMeeting, explainTime } from "./explain-step.ts";
 import type { Dependency, IsolationCase } from "./isolation-anomaly.ts";
 import { cyclesOf, type Edge, type Order, type Refutation } from "./refute.ts";
 
+// Puts into words the proof that some transactions have no valid order at an isolation level (a refutation). It consists of
+// orders of writes that are forced because the opposite closes a cycle, and then a cycle or two cases that both fail.
+
 type Argument = Omit<IsolationCase, "assumed">;
 
 /** Most severe first. */

@@ -5,6 +5,9 @@ import { access, lastSeen, ownerOf, type Transactions } from "../history/transac
 import { nameOf, readAt, shorten, versionValue } from "./describe-transaction.ts";
 import type { Dependency } from "./isolation-anomaly.ts";
 
+// Explains why one transaction depends on another. An access is one read or write. For a list, a read's `value` is its length,
+// and `place` is an element's position in the trunk (the longest list read from its key), or -1 if it is not there.
+
 const names = new Map<number, DependencyName>(
   Object.entries(dependencies).map(([name, kind]) => [kind, name as DependencyName]),
 );

@@ -33,8 +33,9 @@ export type Refutation = {
 const workMax = 50_000_000;
 
 /**
- * Finds an argument that a person can follow for a small footprint that has no valid order. Unlike the search, it prefers simple
- * steps to speed. Null if that takes too long.
+ * Finds a proof that a person can follow for a few transactions (rows) that have no valid order. Their footprint has each key's
+ * writes in chains, which are runs of writes with a known order. The proof tries both orders of two chains. Unlike the search, it
+ * prefers simple steps to speed. Null if that takes too long.
  */
 export function refute(
   transactions: Transactions,

@@ -10,6 +10,9 @@ import { explainFinding } from "./explain-finding.ts";
 import { explainStep } from "./explain-step.ts";
 import type { IsolationAnomaly } from "./isolation-anomaly.ts";
 
+// Turns what the `transactions` checker found into the anomalies of a result: a finding (which needs no cycle), a cycle of
+// dependencies, or a cycle in the order of one key's versions. Transactions are given as rows of `Transactions`.
+
 export function ofFinding(transactions: Transactions, finding: IsolationFinding): Anomaly {
   const reason = explainFinding(transactions, finding);
   return anomalyOf(transactions, finding.name, finding.transactions, { reason, key: finding.key });

@@ -48,7 +48,10 @@ function isRegisterRight({ value }: Transactions, at: number, previous: Previous
   return value[at] === value[previous(at)];
 }
 
-/** Walks back over the transaction's own appends to the preceding read, comparing the list from its end. */
+/**
+ * Walks back over the transaction's own appends to the preceding read, comparing the list from its end. A read's `value` is its
+ * length. That identifies the list, unless the read is in `strays` because it contradicts the other reads of its key.
+ */
 function isListRight(transactions: Transactions, at: number, previous: Previous): boolean {
   const { kind, value } = transactions;
   let length = value[at] as number;

@@ -12,7 +12,10 @@ export function* findLostUpdates(
   roles: Roles,
 ): Generator<IsolationFinding> {
   const { count, ending, from, to, kind, key, value, strays } = transactions;
-  /** Each read of a key, and who then wrote the key. A list is identified by its length, because strays are skipped. */
+  /**
+   * Each read of a key, and who then wrote the key. A list is identified by its length, because the reads that contradict the
+   * other reads of their key (`strays`) are skipped. An external read is a transaction's first access of the key.
+   */
   const seen = new PairTable();
   const updatedBy: number[] = [];
   for (let t = 0; t < count; t++) {

@@ -2,7 +2,11 @@ import type { Roles } from "../history/roles.ts";
 import { access, ownerOf, type Transactions } from "../history/transactions.ts";
 import type { IsolationFinding } from "./finding.ts";
 
-/** Finds a list in which one transaction's appends are incomplete, separated or reordered (`torn-append`). */
+/**
+ * Finds a list in which one transaction's appends are incomplete, separated or reordered (`torn-append`). It examines each key's
+ * trunk, which is the longest list read from it. A version is one element, and is final if it is its writer's last append to the
+ * key.
+ */
 export function findTornAppend(
   transactions: Transactions,
   { isFinal }: Roles,

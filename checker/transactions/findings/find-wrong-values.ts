@@ -2,6 +2,9 @@ import type { Roles } from "../history/roles.ts";
 import { access, endings, nothing, ownerOf, type Transactions } from "../history/transactions.ts";
 import type { IsolationFinding } from "./finding.ts";
 
+// A version is a value of one key. For lists, a read's `value` is its length, and the read is a prefix of its key's trunk (the
+// longest list read from it). The reads that are no such prefix are in `strays`.
+
 /**
  * Finds committed reads of values that they should never have seen: never written (`garbage-read`), written by an aborted
  * transaction (`G1a`), overwritten by their own writer (`G1b`), repeated in a list (`duplicate-elements`), or ordered

@@ -2,8 +2,8 @@ import type { GraphBuilder } from "./graph.ts";
 
 /**
  * Adds an edge from each of `sources` to each of `targets` other than itself. If that would take many edges, uses junctions
- * instead: one chain leads to all targets up to a position, and another to all targets from a position on. A source that is
- * also a target can thus skip itself.
+ * (helper vertices that are no transactions) instead: one chain leads to all targets up to a position, and another to all targets
+ * from a position on. A source that is also a target can thus skip itself.
  */
 export function addAllPairs(
   graph: GraphBuilder,

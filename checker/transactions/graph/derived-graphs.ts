@@ -1,5 +1,8 @@
 import { dependencies, type Graph, GraphBuilder } from "./graph.ts";
 
+// Graphs in which the `transactions` checker searches for cycles. The vertices below `junctions` are transactions. The others are
+// helpers, and a path through them counts as one edge.
+
 /** A subgraph. Its vertex i is `vertices[i]` in the original graph. */
 export type Part = { readonly graph: Graph; readonly vertices: Int32Array };
 

@@ -37,7 +37,10 @@ export function readSkew(graph: Graph): readonly Step[] | null {
   return null;
 }
 
-/** The edges of all other kinds. Junctions keep their edges, because only `rw` edges lead into them. */
+/**
+ * The edges of all other kinds. Junctions (helper vertices after the transactions) keep their edges, because only `rw` edges lead
+ * into them.
+ */
 function withoutRw({ count, junctions, offsets, targets, kinds }: Graph): Graph {
   const builder = new GraphBuilder(junctions);
   builder.count = count;

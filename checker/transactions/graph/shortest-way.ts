@@ -5,8 +5,8 @@ import type { Graph } from "./graph.ts";
 export type Step = { readonly from: number; readonly kind: number; readonly to: number };
 
 /**
- * Finds shortest paths in one graph, breadth first. A path through junctions is one step. `edgesSeen` counts the work done, so
- * that callers can limit it.
+ * Finds shortest paths in a dependency graph, breadth first. The vertices from `junctions` on are helpers and not transactions,
+ * so a path through them is one step. `edgesSeen` counts the work done, so that callers can limit it.
  */
 export class ShortestWays {
   edgesSeen = 0;

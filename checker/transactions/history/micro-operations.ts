@@ -5,6 +5,8 @@ import type { ValueInterner } from "../../history/values.ts";
 import { PairTable } from "./pair-table.ts";
 import { Trunk } from "./trunk.ts";
 
+// A version is the number of one value of one key. A key's trunk is the longest list that was read from it so far.
+
 /** The kinds of micro-operation, as `MicroOperations` encodes them. */
 export const words = { append: 0, write: 1, readNothing: 2, readValue: 3, readList: 4 } as const;
 

@@ -1,6 +1,6 @@
 import { access, endings, type Transactions } from "./transactions.ts";
 
-/** The roles that accesses have for other transactions. */
+/** Which reads and writes (accesses) of a transaction matter to other transactions. A version is one value of one key. */
 export type Roles = {
   /** By access: 1 for a committed read that is its transaction's first access of the key, and so shows others' writes. */
   readonly isExternal: Uint8Array;

@@ -9,6 +9,10 @@ import { MicroOperations, malformed, words } from "./micro-operations.ts";
 import { access, endings, type KeyKind, nothing, type Transactions } from "./transactions.ts";
 import type { Trunk } from "./trunk.ts";
 
+// An access is one micro-operation, and its word is its kind, such as `append`. A version is the number of one value of one key.
+// A key's trunk is the longest list read from it. A read that is a prefix of the trunk is stored as its length, and any other
+// list in `strays`.
+
 /** The kind of key that each word implies. A read of `null` implies none. */
 const kindOfWord: readonly (KeyKind | null)[] = [
   ...(["list-append", "rw-register", null, "rw-register", "list-append"] as const),

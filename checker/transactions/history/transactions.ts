@@ -58,7 +58,7 @@ export type Transactions = {
   readonly writer: Int32Array;
   /** Each version's position in its key's trunk, from 0; -1 if it is not there. */
   readonly place: Int32Array;
-  /** For each list key, the common part of its reads. */
+  /** For each list key, its trunk: the longest list that was read, of which the other reads should be prefixes. */
   readonly trunks: readonly Trunk[];
   /** The versions of each list that is not a prefix of its key's trunk, by the access that read it. */
   readonly strays: ReadonlyMap<number, Int32Array>;

@@ -20,8 +20,8 @@ type KeyOrder = {
 };
 
 /**
- * Adds the dependencies between transactions on lists. A key's longest read gives the order in which its elements were
- * appended, as far as no other read contradicts it.
+ * Adds the dependencies between transactions on lists. A key's longest read (its trunk) gives the order in which its elements
+ * were appended, as far as no other read (a stray) contradicts it. A read's `value` is its length.
  */
 export function addListOrder(transactions: Transactions, roles: Roles, graph: GraphBuilder): void {
   const { count, ending, from, to, kind, key, value, writer, trunks, strays } = transactions;

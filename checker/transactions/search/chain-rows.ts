@@ -1,6 +1,10 @@
 import { type Graph, GraphBuilder } from "../graph/graph.ts";
 import { emitOverwrite, type Footprint } from "./footprint.ts";
 
+// Part of the search for a valid order of transactions. A member is a transaction, and its events are its commit `m` and its
+// begin `m + beginOffset`. A chain is a run of writes to one key whose order is known. Two chains overlap if the current
+// `position` of the events puts neither of them, with the reads of its last write, before the other.
+
 /**
  * Keeps each key's chains in the order of their events, and finds neighbors that overlap. If no neighbors overlap, no two chains
  * do, so the pairs are never listed.

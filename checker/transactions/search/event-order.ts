@@ -1,5 +1,8 @@
 import { type Graph, GraphBuilder } from "../graph/graph.ts";
 
+// The events are the begins and commits of transactions, which `find-order.ts` tries to order. An edge's label names the guess of
+// that search from which it follows, so that a cycle tells which guesses contradict each other.
+
 /** The label of an edge that depends on no guess. */
 export const certain = -1;
 

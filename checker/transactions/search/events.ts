@@ -5,8 +5,9 @@ import { emitFixed, type Footprint } from "./footprint.ts";
 import type { Rules } from "./rules.ts";
 
 /**
- * The events that a search orders. Event `m` is the commit of member `m`, and `m + beginOffset` is its begin. Without snapshots
- * the offset is 0, so the two are one event. Higher events are moments in real time.
+ * The events that the search for a valid order of transactions arranges. Member `m` is the transaction `footprint.rows[m]`. Event
+ * `m` is its commit, and `m + beginOffset` is its begin. Without snapshots the offset is 0, so the two are one event. Higher
+ * events are moments in real time.
  */
 export type Events = {
   readonly beginOffset: number;

@@ -7,6 +7,9 @@ import { type Events, eventsOf, firstOrder } from "./events.ts";
 import type { Footprint } from "./footprint.ts";
 import type { Rules } from "./rules.ts";
 
+// A member is a transaction that takes part in the search, and its events are its begin and its commit. A chain is a run of
+// writes to one key whose order is known. Two chains overlap if the current order of the events puts neither before the other.
+
 export type SearchLimits = Pick<Budget, "stepsMax" | "shouldStop">;
 
 export type SearchResult =

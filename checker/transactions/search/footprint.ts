@@ -29,7 +29,7 @@ export type Footprint = {
   readonly last: readonly number[];
 };
 
-/** The reads of other transactions' writes, and for lists how much of each trunk was read. */
+/** The reads of other transactions' writes, and for lists how much of each trunk (the longest list read from a key) was read. */
 type Reads = {
   readonly count: number;
   readonly row: Int32Array;

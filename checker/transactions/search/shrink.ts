@@ -1,6 +1,7 @@
 /**
- * Reduces a set of rows that `isInvalid` rejects to one from which no row can be removed. Every result that differs from the
- * input has been confirmed by `isInvalid`. A subset of a valid set is valid, so each row needs to be tried only once.
+ * Shrinks an isolation anomaly: reduces a set of transactions (rows) that `isInvalid` rejects to one from which no row can be
+ * removed. Every result that differs from the input has been confirmed by `isInvalid`. A subset of a valid set is valid, so each
+ * row needs to be tried only once. `near` is a row that is probably close to the contradiction.
  */
 export function shrink(
   rows: readonly number[],

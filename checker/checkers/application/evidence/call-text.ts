@@ -1,5 +1,7 @@
 import { isAcknowledged, type Lookup, type RecordedCall } from "./lookups.ts";
 
+// The wording with which the `eventually` checker describes a call, and the lookup that read the call's object afterwards.
+
 const quotedCharsMax = 300;
 
 export function cut(text: string, charsMax: number = quotedCharsMax): string {

@@ -1,5 +1,7 @@
 import type { LookupRule } from "./lookups.ts";
 
+// Takes apart the arguments and results of an application's calls, so that a check can tell which ids and fields they contain.
+
 export function leavesOf(value: unknown): unknown[] {
   return placedLeaves(value).map(({ leaf }) => leaf);
 }

@@ -22,7 +22,10 @@ export function isExplained(object: LookedUp): boolean {
   return (rejected ?? duplicateOf) === undefined && failedCalls(object).length === 0;
 }
 
-/** The rejected calls that show, and for each register that fits none of its writers, the last one that is known to have happened. */
+/**
+ * The rejected calls that the response shows, and for each register that fits none of its writers, the last writer that is known
+ * to have happened. `lookup.holds` has the calls whose `eventually.expect` is true for the response.
+ */
 export function failedCalls(object: LookedUp): RecordedCall[] {
   const { lookup, rejected, rules } = object;
   // An acknowledgement promises only the object that it names.
@@ -86,7 +89,7 @@ function canPrevail(calls: readonly RecordedCall[], rules: LookupsLine["rules"])
   );
 }
 
-/** Leaves out each change of a part that does not show, if the part may have been closed at that time. */
+/** Leaves out each change of a part that does not show, if a call in its `ignoredAfter` may have closed the part by then. */
 function withoutIgnored(
   { parts = {}, holds, partial = [] }: Lookup,
   calls: readonly RecordedCall[],

@@ -1,4 +1,6 @@
-// The assumptions under which a decision about an object would be wrong. `weigh.ts` applies the rows in their order.
+// The doubts of the `eventually` checker: assumptions under which its decision about an object would be wrong. A lookup is the
+// request that read the object, and a call holds if its `expect` is true for the response. While an object is unexplained,
+// `weigh.ts` adds the assumptions of the rows in their order. The row that explains it skips its calls or gives `unknown`.
 import { describe, describeAmbiguity, outcomeOf, quote } from "./call-text.ts";
 import { canBeLast, failedCalls, isExplained } from "./decide.ts";
 import { isSharedList, lastActionOf } from "./expired-objects.ts";
@@ -37,7 +39,7 @@ export type Doubt = {
   isRefuted?(call: RecordedCall, object: LookedUp, run: RunFacts): boolean | undefined;
   /** The object under this assumption. A row without it questions a pass. */
   assume?(object: LookedUp, calls: Calls): LookedUp;
-  /** After a `skip`, the run does not hold `all-calls`. See `whyVacuous`. */
+  /** A `skip` counts the calls as unchecked, which `whyVacuous` in `eventually.ts` may turn into `vacuous`. */
   readonly consequence: "skip" | "unknown";
   /** Gets the first call that it applies to, and that call's operation. */
   advice?(about: LookedUp & RunFacts & { readonly call: RecordedCall; readonly f: string }): string;

@@ -11,6 +11,9 @@ import {
   ruleOf,
 } from "./lookups.ts";
 
+// Keeps the `eventually` checker from reporting a loss where an application may drop or page its objects on purpose. This applies
+// only to an `eventually` that Whitewater inferred. A lookup is the request that reads an object at the end.
+
 /** Among fewer objects, a lost one is often the oldest by chance. */
 const objectsMin = 10;
 

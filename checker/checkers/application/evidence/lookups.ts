@@ -1,4 +1,5 @@
-// What a run observed about the objects of its calls. `decide.ts` and `doubts.ts` draw the conclusions.
+// The evidence of the `eventually` checker. A lookup is the request that reads the object of some calls, and a call holds if its
+// `expect` is true for the response. `decide.ts` and `doubts.ts` draw the conclusions.
 import type { Mismatch } from "../../../contracts/anomaly.ts";
 import type { Op } from "../../../history/history.ts";
 

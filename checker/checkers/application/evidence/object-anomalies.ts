@@ -12,7 +12,9 @@ import {
 } from "./lookups.ts";
 import { adviceIfIgnored, staleCall } from "./superseded-calls.ts";
 
-/** `advice` is about the wait for the system. `journeys` has the calls of each pass, by its id. */
+// Describes an object that failed the `eventually` check, as anomalies for the report. A lookup is the request that read it.
+
+/** `advice` is about the wait for the system. `journeys` has the calls of each run through a journey, by its id. */
 type Context = {
   readonly time: number;
   readonly advice: string;

@@ -10,6 +10,9 @@ import {
   type RecordedCall,
 } from "./lookups.ts";
 
+// An application that loses an object may give its id to the next one. The lookup of that id then succeeds, and hides the loss
+// from the `eventually` checker. This file finds such calls, which make the verdict `unknown`.
+
 /** The index of a call whose object may have replaced another one, and the evidence. */
 type Reuse = readonly [index: number, text: string];
 

@@ -1,5 +1,8 @@
 import { plural } from "../../../base/plural.ts";
 
+// What a history records about `explore.starts`, which kills a service after each write of its first start, such as a step of a
+// migration, and then starts it again. A control is a boot without a kill. The status `held` means that the write passed.
+
 /** A write of a service's first start. */
 export type StartWrite = {
   /** Such as `start:migrate:db:INSERT versions 3fa2#2`. */

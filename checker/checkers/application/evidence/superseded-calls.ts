@@ -1,4 +1,5 @@
-// Finds the calls that may rightly have undone, blocked or hidden another call.
+// For the `eventually` checker: finds the calls that may rightly have undone, blocked or hidden another call to an object. A call
+// changes the whole object or one `part` of it, such as an item. It holds if its `expect` is true for the final response.
 import { leavesOf, placedLeaves } from "./call-values.ts";
 import { canBeLast, failedCalls } from "./decide.ts";
 import {

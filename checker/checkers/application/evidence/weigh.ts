@@ -8,6 +8,9 @@ import {
   type RecordedCall,
 } from "./lookups.ts";
 
+// Decides one object for the `eventually` checker. The object is explained if a legal order of its calls fits the response to its
+// lookup. A doubt (a row of `doubts.ts`) is an assumption that could excuse a failure or question a pass, such as a lost session.
+
 /** A doubt that applies, with the calls that it leaves unchecked. */
 type Raised = Pick<Doubt, "code" | "consequence"> & {
   readonly calls: readonly RecordedCall[];

@@ -4,6 +4,9 @@ import { whyUnused } from "../reads.ts";
 import { timelines } from "../timelines.ts";
 import { dataTypesOf } from "../versions.ts";
 
+// For the `causal` checker: translates each operation (a row of `Operations`) into the values that it saw and the value that it
+// wrote, so that registers, versioned keys, lists and sets can be checked alike.
+
 /** In place of a writer's row: the state of a register before its first write. */
 export const initialState = -1;
 

@@ -4,6 +4,9 @@ import type { Allowance } from "../allowance.ts";
 import { describeRow } from "../findings.ts";
 import { type Choice, type Choices, type CounterTimeline, maySum } from "./counters.ts";
 
+// For the `counter` checker. A choice is a set of adds, stored as a count for each amount. A fresh read must include the adds
+// that were acknowledged before its call, and any other read may lag. Reads and adds are rows of `Operations`.
+
 /** Why a read is wrong. `related` are rows. */
 export type WrongSum = {
   readonly kind: "phantom" | "wrong-count";

@@ -40,7 +40,7 @@ class Counts {
   recovered: number = 0;
 }
 
-/** Counts and describes what the rules found in some queues. */
+/** Counts and describes the violations that the `queue` checker found. `isExact` means exactly-once delivery. */
 export class QueueFindings {
   readonly counts: Counts = new Counts();
   /** The anomalies that no option allows, and those that another option would allow. */

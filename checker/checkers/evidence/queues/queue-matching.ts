@@ -3,9 +3,10 @@ import { type Guarantee, QueueRules } from "./queue-rules.ts";
 import type { Delivery, Message, QueueTimeline } from "./queues.ts";
 
 /**
- * Applies the rules to a queue. If an element was enqueued repeatedly, this searches for a message for each of its deliveries,
- * such that no rule is broken. The result has suspects only if there is no such matching. Without suspects, it proves nothing
- * if the allowance is spent.
+ * Applies the rules of the `queue` checker. A message is one enqueue, and a delivery is an element that a dequeue returned. If an
+ * element was enqueued repeatedly, this searches for a message for each of its deliveries, such that no rule is broken. The
+ * result has suspects (messages that break a rule) only if there is no such matching. Without suspects, it proves nothing if the
+ * allowance of search steps is spent.
  */
 export function matchDeliveries(
   queue: QueueTimeline,

@@ -2,6 +2,7 @@ import { countWhile } from "../../../base/numbers.ts";
 import { never } from "../../../history/operations.ts";
 import type { Delivery, Interrupted, Message, QueueTimeline, Span } from "./queues.ts";
 
+/** `isExact` means exactly-once delivery. */
 export type Guarantee = { readonly isExact: boolean; readonly isFifo: boolean };
 
 export type Loss = { readonly message: Message; readonly empty: Span };

@@ -44,7 +44,9 @@ export class QueueTimeline {
   readonly interrupted: Interrupted[];
   readonly #operations: Operations;
 
-  /** `failedRows` are this queue's rows in `operations.failed`. With `isExact`, `deliveries` omits the duplicates. */
+  /**
+   * `failedRows` are this queue's rows in `operations.failed`. With `isExact` (exactly-once), `deliveries` omits the duplicates.
+   */
   constructor(
     operations: Operations,
     { calls, returns }: Timeline,

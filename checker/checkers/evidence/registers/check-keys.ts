@@ -15,6 +15,9 @@ import { type Register, registerOf } from "./register.ts";
 import { chooseSources } from "./search.ts";
 import { findSources } from "./sources.ts";
 
+// The common part of `staleness`, `session-guarantees` and `conditional-writes`. The source of a read is the write that it
+// returned. If values repeat, a search chooses the sources, and a key passes if some choice satisfies the guarantee.
+
 export const initialOption = {
   type: ["string", "number", "boolean", "array"],
   description: "The value that every key holds before the first operation. Default: no value.",

@@ -5,6 +5,9 @@ import { expectedOfPhantom } from "../phantoms.ts";
 import { hasVersion } from "../versions.ts";
 import type { Access, Register } from "./register.ts";
 
+// Reads and writes of one register are accesses. `shown` has the writes that explain an access's result or condition. This file
+// sets `knownBy`, the operation that first proved a write's effect, and `doneBy`, the position by which it had taken effect.
+
 /** An anomaly in rows. Its text is built on demand, because a search discards most violations. */
 export type Violation = {
   readonly kind: Anomaly["kind"];

@@ -2,6 +2,10 @@ import { outcomes } from "../../../history/operations.ts";
 import type { Collection } from "./collection.ts";
 import { breachOf, type SessionEvaluation } from "./sessions.ts";
 
+// `session-guarantees` for lists and sets. A session is one client, and a copy is one occurrence of an element. A read must list
+// what its client has seen, and each listed add needs what its own client had seen before. A build is one attempt to assemble a
+// read from such adds. Builds are numbered, so that `placedIn` and `usedIn` never need clearing.
+
 type Session = {
   /** The copies that the client has read or added, in the order in which it first did, and the rows where it did. */
   readonly seen: number[];

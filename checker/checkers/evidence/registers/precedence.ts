@@ -1,6 +1,9 @@
 import { countWhile } from "../../../base/numbers.ts";
 import { Access, type Register, type Vertex } from "./register.ts";
 
+// Decides which writes to a register are newer than which, for `staleness` and `session-guarantees`. A write has `knownBy` if it
+// took effect, and did so by the position `doneBy`. `shown` has the writes that a read or a condition observed.
+
 export const orderOption = {
   enum: ["real-time", "causal"],
   default: "real-time",

@@ -1,6 +1,9 @@
 import type { Access } from "./register.ts";
 import type { Choice } from "./sources.ts";
 
+// If several writes to a register have the same value, a read of it has several explanations. This search picks one for each such
+// read, and stores it in `access.shown`. A choice is open while that is null. `holds` tests the guarantee being checked.
+
 /**
  * Chooses an explanation for each operation so that `holds` is true. `holds` must ignore open choices, so that making a choice
  * can only turn it false. If no combination works, the search leaves a few choices made with which `holds` is false.

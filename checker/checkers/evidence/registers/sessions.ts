@@ -5,6 +5,9 @@ import type { Violation } from "./effects.ts";
 import { linkWrites, someNewer } from "./precedence.ts";
 import type { Access, Register } from "./register.ts";
 
+// `session-guarantees` for registers and strings. An access is a read or a write. Its `shown` has the writes that it observed:
+// one write, followed by any appends (the pieces). A write has `knownBy` if it took effect.
+
 export type Guarantee =
   "monotonic-reads" | "read-your-writes" | "monotonic-writes" | "writes-follow-reads";
 

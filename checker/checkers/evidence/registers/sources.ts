@@ -7,7 +7,10 @@ export type Choice = {
   readonly explanations: () => Iterable<readonly Access[]>;
 };
 
-/** Sets `shown` of each read and conditional write that has at most one explanation, and returns the others. */
+/**
+ * Finds the writes that each read or conditional write of a register can have observed (its sources). Stores them in `shown` if
+ * there is at most one explanation, and returns the other operations. `spend` counts steps against a limit.
+ */
 export function findSources(register: Register, spend: (steps: number) => void): Choice[] {
   if (register.type === "string") return findPieces(register, spend);
   const { type, initial, accesses, operations } = register;

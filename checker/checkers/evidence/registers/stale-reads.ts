@@ -6,6 +6,10 @@ import type { Violation } from "./effects.ts";
 import { linkWrites, someNewer } from "./precedence.ts";
 import type { Access, Register } from "./register.ts";
 
+// Measures the lag of each read for `staleness`. A write is known once it was acknowledged or read (by `knownBy`), and due at a
+// read that must reflect it. `shown` has the writes that a read returned. A copy is one occurrence of an element in a list or
+// set.
+
 /** What `staleness` requires. A bound that is not set is Infinity. */
 export type Freshness = {
   readonly versionsMax: number;

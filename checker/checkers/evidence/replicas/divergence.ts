@@ -8,7 +8,10 @@ import { nodesOf, type Side } from "./replica-reads.ts";
 const elementsMax = 3;
 const textMax = 60;
 
-/** Describes replicas that differ, with their values side by side. The first side counts as right, and the others as diverged. */
+/**
+ * Describes replicas that differ, for `convergence`. A side is the reads of one key that returned the same value. The first side
+ * counts as right, and the others as diverged.
+ */
 export function describeDivergence(operations: Operations, sides: readonly Side[]): Anomaly {
   const texts = contrast(sides.map(({ value }) => value));
   const columns = sides.map(({ reads }) => nodesOf(reads).join(", "));

@@ -10,6 +10,9 @@ import type { Quantiles } from "../quantiles.ts";
 import { describeDivergence } from "./divergence.ts";
 import type { ReplicaRead, Side } from "./replica-reads.ts";
 
+// For `convergence`: tells replicas that diverged from writes that were lost. A side is the final reads of one key that returned
+// the same value, so a key with several sides has diverged.
+
 /** A history, and what its data type says about the replicas. */
 export type Replicas = {
   readonly ops: readonly Op[];

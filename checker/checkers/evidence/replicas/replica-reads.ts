@@ -4,6 +4,9 @@ import { checkedLines, type Round } from "../../../history/nemesis-lines.ts";
 import { type Operations, valueAt } from "../../../history/operations.ts";
 import { hasAnswer } from "../reads.ts";
 
+// After the final heal, a run reads every key through every node, in rounds. This file collects those reads for `convergence`.
+// The line `round` follows the reads of its round, and its `readers` say which node each process read from.
+
 export type ReplicaRead = {
   readonly row: number;
   readonly round: number;

@@ -2,6 +2,9 @@ import { never, type Operations, outcomes } from "../../../history/operations.ts
 import type { Timeline } from "../timelines.ts";
 import type { SetTimeline } from "./sets.ts";
 
+// The rules of the `removable-set` checker: which adds and removes of an element observed each other, and which final states that
+// allows. A session is one process at one node. `conflicts` says whether an add or a remove wins if neither observed the other.
+
 /** An add or a remove of one element that did not fail. */
 export type Write = {
   readonly row: number;
