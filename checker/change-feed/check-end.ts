@@ -18,6 +18,10 @@ import {
 import type { Path, Rule } from "./paths.ts";
 import { changeText, type Violation, watcherOf } from "./violations.ts";
 
+// Rules of the `change-feed` checker for the end of a run. A final watch is one that is still polled after the load. Its path is
+// all events that it received, including those of the watches that it resumed from. A change is owed to a watch if it came after
+// the start of that path, and a write is `settled` from the moment after which every new write comes later.
+
 /** The moments at which a fault began and was healed. */
 export type FaultSpan = { readonly from: number; readonly to: number };
 

@@ -15,6 +15,10 @@ import { type Path, type Rule, slots } from "./paths.ts";
 import { Peers } from "./peers.ts";
 import { changeText, entryText, type Violation, watcherOf } from "./violations.ts";
 
+// Rules of the `change-feed` checker for order. An entry is an event or a progress notification. A watch's path is its entries,
+// after those of the watches that it resumed from. A change is owed to a watch if it came after the start of that path. A lane is
+// the changes that must arrive in order: those of all keys, or of one key with `order: per-key`.
+
 /** The changes of a lane by their end in an order, with the running maxima that show where a watch's share begins. */
 type Lane = {
   readonly changes: readonly Change[];

@@ -2,6 +2,9 @@ import type { Op } from "../history/history.ts";
 import { type Change, type Feed, hasHappened, type Key, type Sighting } from "./feed.ts";
 import type { Violation } from "./violations.ts";
 
+// Rules of the `change-feed` checker for revisions. A sighting is a revision in a response that changed nothing, such as that of
+// a read. Revisions are compared within a lane, which is all keys, or one key with `order: per-key`.
+
 /** An operation that has a revision. `settled` is the moment from which it binds later operations. */
 type Mark = {
   readonly key: Key;

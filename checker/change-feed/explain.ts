@@ -4,6 +4,7 @@ import type { Story, StoryCell, StoryRow } from "../contracts/story.ts";
 import type { Change, Entry, Feed, Watch } from "./feed.ts";
 import { changeText, entryText, feedClasses, type Violation, watcherOf } from "./violations.ts";
 
+/** Turns a violation of the `change-feed` checker into an anomaly. An entry is an event or a progress notification of a watch. */
 export function explain(violation: Violation, feed: Feed): Anomaly {
   const { name, key, reason, blamed, related, entries } = violation;
   const others = new Set(related.map(({ index }) => index));

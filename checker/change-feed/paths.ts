@@ -1,5 +1,8 @@
 import { type Change, type Entry, type Feed, isOwed, type Watch } from "./feed.ts";
 
+// A watch that resumes from an event continues the events that led to it, so the watches of a change feed form trees. A path is
+// the entries (events and progress notifications) from a root to one point. The checker's rules examine each path as one stream.
+
 /** Writes to arrays, and undoes the writes when the walk leaves a watch. The arrays thus always describe one path. */
 class Trail {
   readonly #log: unknown[] = [];

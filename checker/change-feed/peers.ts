@@ -8,7 +8,11 @@ type Step = readonly [earlier: Entry, later: Entry];
 
 const idOf = ({ change }: Entry): number => (change as Change).id;
 
-/** Without revisions, only the watchers show the order of concurrent writes. Finds the changes on whose order they disagree. */
+/**
+ * Without revisions, only the watchers of a change feed show the order of concurrent writes. Finds the changes on whose order
+ * they disagree. A path is the events (entries) of one watch and of those that it resumed from, and a lane is the keys whose
+ * changes must arrive in one order.
+ */
 export class Peers {
   readonly #graph: GraphBuilder;
   /** The entries that follow each other in a lane of some path. */

@@ -15,6 +15,9 @@ import {
 import { settle } from "./read-writes.ts";
 import { changeText, type Violation, watcherOf } from "./violations.ts";
 
+// A position is a revision or a token from which a watch can resume. Such a watch continues the path of events (entries) that led
+// to its `parent` entry. It is owed the writes that began after the history index `since`, and the revisions above `floor`.
+
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Adds the watches to a feed, and finds the write of each event. Returns the events that contradict their writes. */

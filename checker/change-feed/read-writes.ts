@@ -14,7 +14,10 @@ import {
   type Write,
 } from "./feed.ts";
 
-/** Reads everything except the watches. */
+/**
+ * Reads everything except the watches from the history of a change feed. A sighting is a revision in a response that changed
+ * nothing. Keys whose changes must arrive in one order share a `lane`.
+ */
 export function readWrites(exchanges: readonly Exchange[], promises: Promises): Feed {
   const feed: Feed = {
     promises,

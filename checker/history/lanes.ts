@@ -56,6 +56,7 @@ export class Lanes {
   readonly #writes = new Map<string | undefined, Lane>();
   /** Undefined for a whole history that has no shards. */
   #shards: ShardMap | undefined = new ShardMap();
+  // The shards as they are known at the end of the history. Only `read` sets this.
   #hindsight: ShardMap | undefined;
   #nowNs = 0;
 

@@ -2,6 +2,9 @@ import type { Op } from "./history.ts";
 import { Names } from "./names.ts";
 import type { OperationSink, SinkEvent } from "./operation-sink.ts";
 
+// Applies `--map` and `--ignore`, which rename or skip the functions of a history. A sink receives calls and returns from a
+// reader.
+
 /** Maps a file's function names to functions that the checker supports, or to null to ignore them. */
 export type FunctionMap = ReadonlyMap<string, string | null>;
 

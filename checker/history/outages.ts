@@ -1,6 +1,9 @@
 import type { Op } from "./history.ts";
 import { Lanes, lanesOf, latencyNsMax, type Unserved, type Wait, waitingSince } from "./lanes.ts";
 
+// A lane is one kind of request, such as the writes of one shard. `Unserved` has the requests that waited in a lane between two
+// served ones, `last` and `next`. `changes` are the nemesis lines that begin or end a fault.
+
 /** A time range in a run, in nanoseconds, including both ends. */
 export type Stretch = { readonly fromNs: number; readonly toNs: number };
 

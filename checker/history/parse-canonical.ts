@@ -58,6 +58,7 @@ export function endOfElement(json: Uint8Array, from: number): number {
   return end;
 }
 
+/** In ASCII, `]` and `}` come two after `[` and `{`. */
 function closes(code: number): boolean {
   return code === openList + 2 || code === openObject + 2;
 }

@@ -1,7 +1,10 @@
 import type { Op } from "./history.ts";
 import { checkedLines, type Electorate, type RoleReport } from "./nemesis-lines.ts";
 
-/** Such as `shard a` or `meta`. It is unique, because the name of a role has no space. Empty for the rest of the cluster. */
+/**
+ * Names the nodes that have one leader among them (an electorate), such as `shard a` or the role `meta`. The name is unique,
+ * because that of a role has no space. Empty for the rest of the cluster.
+ */
 export function electorateName({ shard, group }: Electorate): string {
   return shard === undefined ? (group ?? "") : `shard ${shard}`;
 }

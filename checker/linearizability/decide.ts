@@ -14,6 +14,9 @@ import { replay } from "./replay.ts";
 import type { SearchResult } from "./search/search-progress.ts";
 import { WingGongSearch } from "./search/wing-gong-search.ts";
 
+// Decides linearizability. A partition is the operations (rows) of one key, or of the whole history if the model does not
+// separate keys. A witness is a valid order of a partition, and a configuration is one state that the search has stored.
+
 /** A partition's step quota in the first round: enough to pass through it without backtracking. */
 const firstRoundSteps = 300;
 const firstRoundStepsPerRow = 4;

@@ -1,6 +1,6 @@
 import type { SearchProgress } from "./search/search-progress.ts";
 
-/** The result for a whole history, whose partitions are decided one by one. */
+/** Whether a history is linearizable. Its partitions (usually one for each key) are decided one by one. */
 export type Decision = Effort & (Ordered | ({ readonly verdict: "invalid" } & Refuted) | Undecided);
 
 export type Effort = {

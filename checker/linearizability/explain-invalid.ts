@@ -12,6 +12,9 @@ import { reasonByOrders } from "./minimal-core/core-reason.ts";
 import { type Core, minimalCore } from "./minimal-core/minimal-core.ts";
 import { cutShortText, unexplained } from "./minimal-core/unexplained.ts";
 
+// Explains a violation of linearizability. The core is a small set of operations that have no valid order even if all others are
+// relaxed, which makes them optional. The culprit is the operation of the core that returns last.
+
 /** A larger core explains nothing, so only its last operation is named. */
 const shownMax = 32;
 const statesShownMax = 3;

@@ -11,7 +11,10 @@ type Read = Pick<Entry, "message" | "offset" | "by">;
 
 const { ww, wr } = dependencies;
 
-/** Finds cycles of write-read edges. Kafka interleaves the writes of transactions, so a cycle with a write-write edge is a note. */
+/**
+ * Finds transactions of a partitioned log that polled each other's messages (a cycle of write-read edges). Kafka interleaves the
+ * writes of transactions, so a cycle with a write-write edge is only counted in a note, and is no violation.
+ */
 export function checkCycles(log: Log, found: Violations): void {
   const { transactions } = log;
   if (transactions.length === 0) return;

@@ -4,6 +4,9 @@ import type { Entry } from "./messages.ts";
 import { written } from "./offsets.ts";
 import { label, type Violations, what, who } from "./violations.ts";
 
+// Rules of the `partitioned-log` checker. An entry is a message at an offset, and its `rival` is another message at that offset.
+// A batch is what one poll received from one partition. A note counts something that the options allow.
+
 /** Each offset holds one message, and each message has one offset and a send that may have committed. */
 export function checkEntries(partition: Partition, found: Violations): void {
   partition.entries.each((entry) => {

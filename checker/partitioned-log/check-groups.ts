@@ -5,6 +5,10 @@ import { type Group, highest, type Listing, type Log, type Mark, type Partition 
 import { beginning, written } from "./offsets.ts";
 import { mayHaveExpired, retentionFor, type Violations, what, who } from "./violations.ts";
 
+// Rules of the `partitioned-log` checker for consumer groups. A listing is a result of `committed`, and a mark is an offset with
+// the operation that reported it. From `blindAt` on, a group may have received messages that the history does not show. A
+// message's `proof` is the first operation to show that it is committed. A doubt makes the verdict `unknown`.
+
 /** Each consumer group receives every message and keeps its commits. Call this after `checkLosses`. */
 export function checkGroups(partition: Partition, log: Log, found: Violations): void {
   for (const group of partition.groups.values()) {

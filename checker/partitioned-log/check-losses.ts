@@ -4,6 +4,10 @@ import type { Message } from "./messages.ts";
 import { beginning, written } from "./offsets.ts";
 import { mayHaveExpired, retentionFor, type Violations, what, who } from "./violations.ts";
 
+// Finds the lost messages of a partitioned log. A scan is one consumer's read of a partition from its beginning. The final read
+// is the last complete scan that began after the last acknowledged send (`quietAt`). A message's `proof` is the first operation
+// to show that it is committed. A doubt makes the verdict `unknown`, and a note counts something that the options allow.
+
 /** The final read holds every message that was known to be committed when it began. */
 export function checkLosses(partition: Partition, log: Log, found: Violations): void {
   const { finalRead } = partition;

@@ -3,6 +3,10 @@ import type { Entry, SortedEntries } from "./messages.ts";
 import { beginning, type Offset, written } from "./offsets.ts";
 import { retentionFor, type Violations, what, who } from "./violations.ts";
 
+// Rules of the `partitioned-log` checker for order. An entry is a message at an offset, and a message with a `proof` is known to
+// be committed. A batch is what one poll received from one partition: `from` is the consumer's position before it, and `passed`
+// is an offset without a message that it reached afterwards.
+
 /** Each producer's offsets rise, and each consumer receives the committed messages in order, with none left out. */
 export function checkOrder(partition: Partition, log: Log, found: Violations): void {
   checkSends(partition, found);

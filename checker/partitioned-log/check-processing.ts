@@ -3,6 +3,9 @@ import type { Group, Log, Partition } from "./log.ts";
 import type { Offset } from "./offsets.ts";
 import { type Violations, what, who } from "./violations.ts";
 
+// The option `processing: exactly-once` of the `partitioned-log` checker. An operation with `sent` is a transaction, and a
+// message's `proof` shows that it is committed. A listing is a result of `committed`. A doubt makes the verdict `unknown`.
+
 /** At most one committed transaction of a group receives each offset. `checkGroups` finds the offsets that none received. */
 export function checkProcessing(partition: Partition, log: Log, found: Violations): void {
   const isCommitted = (by: Call): boolean =>

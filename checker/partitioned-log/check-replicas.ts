@@ -2,6 +2,10 @@ import type { Call } from "./calls.ts";
 import type { Log, Partition, Scan } from "./log.ts";
 import { type Violations, what } from "./violations.ts";
 
+// The option `compareReplicas` of the `partitioned-log` checker. A scan reads a partition from its beginning, and is a final read
+// if it began after the last acknowledged send (`quietAt`). A message's `proof` is the first operation to show that it is
+// committed.
+
 /** The last complete final read that each node served. */
 export function replicaReads(partition: Partition, log: Log): Scan[] {
   const complete = log.finalReads(partition).filter(({ node }) => node !== undefined);

@@ -7,6 +7,10 @@ import { beginning, type Offset } from "./offsets.ts";
 import { readPolled } from "./polled.ts";
 import { boundsOf, commitsOf, groupOf, keysOf } from "./shapes.ts";
 
+// A scan is a consumer's uninterrupted read of a partition from its beginning, and a batch is what one poll received from one
+// partition. `quietAt` is the return of the last acknowledged send. From `blindAt` on, a group may have received messages that
+// the history does not show.
+
 /** Follows the consumer of one process through its operations, and records in the log what it saw. */
 export class Consumer {
   readonly #log: Log;

@@ -8,6 +8,7 @@ import type { Entry } from "./messages.ts";
 import { ascending, beginning, type Offset, written } from "./offsets.ts";
 import { label, type Violation, who } from "./violations.ts";
 
+/** Turns a violation of the `partitioned-log` checker into an anomaly, with a table of who saw which message at which offset. */
 export function explain(violation: Violation): Anomaly {
   const { name, partition, reason, allowedBy, calls, offsets } = violation;
   const [culprit] = calls;

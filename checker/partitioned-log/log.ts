@@ -5,6 +5,9 @@ import { IdColumn } from "./columns.ts";
 import { Entry, EntryColumns, Message, MessageColumns, SortedEntries } from "./messages.ts";
 import { type Offset, written } from "./offsets.ts";
 
+// What the `partitioned-log` checker knows about a history, which `read-log.ts` fills in and the `check-*.ts` files examine. An
+// entry is a message at an offset.
+
 /** The checker's options. */
 export type Guarantees = {
   readonly isExactlyOnce: boolean;

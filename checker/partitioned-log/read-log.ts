@@ -29,7 +29,10 @@ function jsonOf(value: unknown): Uint8Array {
   return read === text.length ? scratch.subarray(0, written) : encoder.encode(text);
 }
 
-/** Arranges a history by partition. Throws `HistoryError` for a malformed operation. */
+/**
+ * Arranges a history by partition, for the `partitioned-log` checker. Also sets each message's `proof`, which is the first
+ * operation to show that it is committed. Throws `HistoryError` for a malformed operation.
+ */
 export function readLog(operations: Operations, guarantees: Guarantees, axis: TimeAxis): Log {
   const log = new Log(new Calls(operations), guarantees);
   const rowsByKey = new Int32Array(operations.keys.length);

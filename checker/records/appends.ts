@@ -1,6 +1,9 @@
 import type { Damage } from "./damage.ts";
 import { covers, type FileHistory, type Mutation, padding, type Region, textAt } from "./files.ts";
 
+// The rules of the `records` checker for appends. A region is the data that one replica returned for a range of a file, and
+// `placed` has the acknowledged appends by offset. A stray is data that no append explains. Padding is written as dots.
+
 type Place = Pick<Damage, "file" | "read" | "region"> & {
   /** The file's appends by their text, and the lengths of these texts. */
   readonly records: ReadonlyMap<string, readonly Mutation[]>;
@@ -170,6 +173,10 @@ function missing(place: Place, due: Mutation): Damage {
   return { ...place, kind, offset, length: text.length, due, why };
 }
 
+/**
+ * Classifies what was found in place of a record: a prefix is torn, up to a quarter changed is corrupt, and anything else is
+ * lost.
+ */
 function harmOf(found: string, text: string): Damage["kind"] {
   const piece = found.replace(/\.+$/, "");
   if (piece !== "" && text.startsWith(piece)) return "torn-record";

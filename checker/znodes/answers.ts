@@ -3,6 +3,8 @@ import { countWhile } from "../base/numbers.ts";
 import type { Exchange } from "../history/exchanges.ts";
 import type { Op } from "../history/history.ts";
 
+// Parses a history for the `znodes` checker. A znode is a key of ZooKeeper, and a zxid is a position in the order of all writes.
+
 export const reads: readonly string[] = ["get", "sync-get", "watch"];
 export const writes: readonly string[] = [
   "create",

@@ -1,6 +1,9 @@
 import { type Answer, epochOf, lastUpTo, reads, type ZnodeHistory } from "./answers.ts";
 import { type Contradiction, describe } from "./contradiction.ts";
 
+// The rules of the `znodes` checker for order. An `Answer` is a response with its zxid, which is ZooKeeper's position in the
+// order of all writes. `told` has the fields of the response, and an epoch is the term of one leader.
+
 /** Which reads must see every write that was acknowledged before their call. */
 export const freshReads = ["after-sync-in-epoch", "after-sync", "all"] as const;
 export type FreshReads = (typeof freshReads)[number];

@@ -3,6 +3,9 @@ import type { Op } from "../history/history.ts";
 import { type Answer, givenBy, isAbsent, writes, type ZnodeHistory } from "./answers.ts";
 import { type Contradiction, describe } from "./contradiction.ts";
 
+// The rules of the `znodes` checker for the contents of a key. An `Answer` has the arguments (`given`) and the response (`told`)
+// of an operation. Its zxid is its position in the order of all writes, and `mzxid` is the zxid of the write that a read saw.
+
 /** A key's state since a given response. `znode` is null if there is no znode. */
 type State = { readonly by: Answer; readonly znode: Znode | null };
 /** `owner` is the session of an ephemeral znode, null for any other znode, and undefined if unknown. */

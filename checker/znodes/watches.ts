@@ -10,7 +10,10 @@ import { type Contradiction, describe } from "./contradiction.ts";
 
 type Watch = { readonly set: Answer; hasFired: boolean };
 
-/** Checks that a watch's event arrives once, and before its session sees the change. */
+/**
+ * Checks that the event of a ZooKeeper watch arrives once, and before its session sees the change. An `Answer` is a response
+ * (`told`) with its position in the order of all writes (zxid). `unplaced` has the calls whose position is unknown.
+ */
 export class Watches {
   /** The number of events that arrived correctly. */
   fired = 0;

@@ -2,6 +2,9 @@ import { countWhile } from "../../../base/numbers.ts";
 import { type Operations, outcomes } from "../../../history/operations.ts";
 import type { CounterLevels } from "./levels.ts";
 
+// Explains why a grow-only counter is not linearizable, with a few operations that contradict each other (a core). A level is one
+// distinct sum that was read, and the levels are numbered upwards from the initial 0.
+
 /** The limit on adds examined. Beyond it, the best core found so far is used. */
 const costMax = 4_000_000;
 

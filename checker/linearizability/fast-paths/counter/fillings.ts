@@ -1,6 +1,9 @@
 import { never } from "../../../history/operations.ts";
 import { PositionHeap } from "../../search/position-heap.ts";
 
+// The scheduling problem behind the fast path for counters. A job is an add, and a gap is the rise from one sum that was read to
+// the next. The last gap has the adds after the highest sum, and has no limit.
+
 /** The jobs to place: `size` units of each go into gaps `first` to `last`, or nowhere if `first > last`. */
 export type Jobs = {
   readonly size: Float64Array;
