@@ -69,7 +69,7 @@ export class ValueTable implements Values, ValueInterner {
   }
 }
 
-/** The values of the generator's format: integers from 1 that serve as their own ids, and 0 for `null`. */
+/** The values of the format `hist1`: integers from 1 that serve as their own ids, and 0 for `null`. */
 export class IntegerValues implements Values {
   readonly count: number;
 

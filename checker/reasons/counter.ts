@@ -3,6 +3,8 @@ import type { Operation } from "../history/operation.ts";
 import { firstReason, type OperationList, type Reason } from "./reason.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairs, pairsInTime } from "./wording.ts";
 
+// A core is a few operations that are not linearizable. `relaxed` also has the other writes, which may have taken effect or not.
+
 /** The limit on sums examined, counting repeats. Beyond it, no reason is given. */
 const worksMax = 2_000_000;
 

@@ -4,6 +4,9 @@ import type { Operation } from "../history/operation.ts";
 import type { Diagnose, Evidence, Finding } from "./finding.ts";
 import { at, isBefore, isDone, isSameClientsRead, orderOf, whom } from "./wording.ts";
 
+// Explains why a read of a list or a set is not linearizable. The `culprit` is that read, `others` are the other operations of
+// the anomaly, and the `rival` is the one that contradicts the culprit most directly.
+
 export const diagnoseList: Diagnose = (evidence) =>
   diagnoseElements(evidence, "append") ?? twoOrders(evidence);
 

@@ -4,6 +4,9 @@ import type { Diagnose } from "./finding.ts";
 import type { OperationList, Reason } from "./reason.ts";
 import { at, isBefore, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
+// Explains why a history of a lock with fencing tokens is not linearizable. The core is the operations that contradict each
+// other, and the `culprit` returned last among them. `relaxed` also has the other writes, which may have taken effect or not.
+
 /** What a read shows before any write. */
 const untouched = "null with token 0";
 

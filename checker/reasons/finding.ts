@@ -4,6 +4,9 @@ import type { Model } from "../contracts/model.ts";
 import type { Operation } from "../history/operation.ts";
 import type { OperationList, Reason } from "./reason.ts";
 
+// The shared types of the explanations for a history that is not linearizable. The `culprit` is the operation whose result no
+// order explains. Its `rival` contradicts it most directly, and its `source` wrote the value that it read.
+
 /** The operations of one key that a diagnosis examines. */
 export type Evidence = {
   readonly culprit: Operation;

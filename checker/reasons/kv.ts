@@ -3,7 +3,7 @@ import { at, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
 const shownMax = 40;
 
-/** Explains why a core of gets, puts and appends has no order. */
+/** Explains why a core (a few gets, puts and appends) is not linearizable. `relaxed` also has all other possible writes. */
 export function reasonOfTexts(core: OperationList, relaxed: OperationList): Reason {
   const [only] = core;
   if (core.length === 1 && only?.f === "get" && isDone(only)) {

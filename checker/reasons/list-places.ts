@@ -4,6 +4,8 @@ import { countsOf, elementOf, seenBy } from "./elements.ts";
 import type { OperationList, Reason } from "./reason.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
+// For `append-list`. A core is a few operations that are not linearizable, and `relaxed` also has all other possible appends.
+
 /** Explains why a read fits no order, based on how often elements occur in it and which comes first. */
 export function reasonOfPlaces(core: OperationList, relaxed: OperationList): Reason {
   const appends = new Appends(core, relaxed);

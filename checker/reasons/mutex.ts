@@ -4,6 +4,9 @@ import type { Diagnose, Evidence, Finding } from "./finding.ts";
 import type { OperationList, Reason } from "./reason.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, whom } from "./wording.ts";
 
+// Explains why a history of a mutex is not linearizable. The core is the operations that contradict each other, and the `culprit`
+// returned last among them. `relaxed` also has the other acquires and releases, which may have taken effect or not.
+
 export const diagnoseMutex: Diagnose = (evidence) => {
   const { culprit } = evidence;
   if (!isDone(culprit)) {

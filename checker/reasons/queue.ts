@@ -5,6 +5,9 @@ import type { Diagnose, Evidence, Finding } from "./finding.ts";
 import type { OperationList, Reason } from "./reason.ts";
 import { at, isBefore, isDone, orderOf, pairs, whom } from "./wording.ts";
 
+// Explains why a history of a queue is not linearizable. The core is the operations that contradict each other, and the `culprit`
+// returned last among them. `relaxed` also has the other enqueues and dequeues, which may have taken effect or not.
+
 export const diagnoseQueue: Diagnose = (evidence) => excess(evidence) ?? falselyEmpty(evidence);
 
 /** The element that a dequeue took for certain. */

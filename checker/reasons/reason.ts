@@ -2,7 +2,7 @@ import type { Operation } from "../history/operation.ts";
 
 export type OperationList = readonly Operation[];
 
-/** Why a core has no order; `undefined` if no known pattern matches. */
+/** Why a core (a few operations that contradict each other) is not linearizable; `undefined` if no known pattern matches. */
 export type Reason = string | undefined;
 
 /** The reason for the first item that has one. */

@@ -6,6 +6,10 @@ import { casFrom, type Values } from "./supply-orders.ts";
 import { reasonOfSupply } from "./value-counting.ts";
 import { at, isBefore, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
+// A core is a few operations that are not linearizable. `relaxed` also has the other writes, which may take effect at any time
+// after their calls, or never. If they are timely, they cannot do so after their returns. `words` says what an operation set or
+// saw.
+
 /** Explains why a core of reads, writes and cas has no order. */
 export function reasonOfRegister(
   core: OperationList,

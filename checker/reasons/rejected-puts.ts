@@ -11,6 +11,9 @@ import {
 } from "./versioned-kv.ts";
 import { at, isBefore, orderOf, whom } from "./wording.ts";
 
+// For `versioned-kv`. A core is a few operations that are not linearizable, and `relaxed` also has all other possible puts.
+// `atLeast` is the lowest version that the key can have had at an operation's return, and `atMost` the highest at its call.
+
 /** Explains a core of versioned puts and gets by what its rejections and the puts outside it allow. */
 export function reasonOfRejections(core: OperationList, relaxed: OperationList): Reason {
   const [only] = core;

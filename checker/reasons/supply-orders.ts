@@ -2,6 +2,8 @@ import { canonicalJson } from "../base/json.ts";
 import type { RegisterWords } from "../contracts/explain-register.ts";
 import type { Operation } from "../history/operation.ts";
 
+// A core is a few operations that are not linearizable. `relaxed` also has the other writes, which may have taken effect or not.
+
 export type Values = Pick<RegisterWords, "valueSet" | "valueSeen">;
 
 /** A value that an order needs but no remaining operation can set. */

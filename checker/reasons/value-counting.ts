@@ -2,6 +2,9 @@ import type { OperationList, Reason } from "./reason.ts";
 import { type Lack, SupplyOrders, type Values } from "./supply-orders.ts";
 import { theOperations } from "./wording.ts";
 
+// A core is a few operations that are not linearizable, and `relaxed` also has all other possible writes. A lack is a value that
+// some order needs once more than its `supply`, which is the number of those writes that can set it in time.
+
 const clausesMax = 3;
 
 /**

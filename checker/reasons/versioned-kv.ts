@@ -3,6 +3,9 @@ import type { Operation } from "../history/operation.ts";
 import type { Diagnose, Evidence, Finding } from "./finding.ts";
 import { at, isBefore, isDone, isSameClientsRead, orderOf, whom } from "./wording.ts";
 
+// Explains why a history of `versioned-kv` is not linearizable. The `culprit` is the operation whose result no order explains,
+// and its `rival` contradicts it most directly. The first pattern that matches names the anomaly.
+
 export const diagnoseVersions: Diagnose = (evidence) =>
   twoPuts(evidence) ??
   olderVersion(evidence) ??

@@ -36,8 +36,9 @@ export type FrontierStart = {
 
 /** The maximum number of operations that may wait for an older one. */
 const waitingMax = 200_000;
-/** A probe must be cheap. */
+/** A probe checks a copy of the machine as if the history ended now, and must be cheap. */
 const probeConfigurationsMax = 2_000;
+/** The number of returns between two calls of `#dropSpent`. */
 const spentEvery = 64;
 /** The number of returns that are held back until later events arrive, if the model can use those events. */
 const heldBack = 128;

@@ -5,8 +5,9 @@ const ringMin = 1024;
 const ringMax = 2 ** 16;
 
 /**
- * Slots ordered by return position, in a ring with one entry per position. Positions are distinct and mostly a few hundred
- * events ahead, so walking the ring is cheaper than sorting its contents.
+ * The operations (slots) of a stream whose returns were read early, ordered by return position in a ring with one entry per
+ * position. Positions are distinct and mostly a few hundred events ahead, so walking the ring is cheaper than sorting its
+ * contents.
  */
 export class ReturnQueue {
   /** Slots, each plus one, by the last bits of the position. */

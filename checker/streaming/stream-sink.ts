@@ -11,8 +11,8 @@ export type StreamSinkOptions = {
   /** Called once, at the first event, when the reader has read its header. */
   readonly createStream: () => HistoryStream;
   /**
-   * True for the generator's format, where values are integers that serve as their own ids, and each operation arrives with
-   * its return, ahead of the calls in between. Otherwise returns arrive in position order.
+   * True for the format `hist1`, where values are integers that serve as their own ids, and each operation arrives with its
+   * return, ahead of the calls in between. Otherwise returns arrive in position order.
    */
   readonly isWholeRows: boolean;
 };

@@ -7,6 +7,9 @@ import {
 } from "./stream-operation.ts";
 import type { Version } from "./version.ts";
 
+// The anomalies of the streaming check of `versioned-kv`. `lowFrom` is the operation that shows how early a version can have
+// begun, and `boundFrom` is the first one to prove that the version existed.
+
 /**
  * Why the constraints on a version have no solution. `order`: it began too late. `writer`: no put can have created it, or two
  * did. `value`: two different values of it are known.

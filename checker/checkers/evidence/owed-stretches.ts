@@ -5,7 +5,7 @@ import { majorityIn } from "./excuses.ts";
 
 // Finds the times in which a system owes service, so that an outage counts against it. An excuse is a time in which it does not,
 // such as the loss of a majority. The nemesis lines `inject`, `healed` and `judge` mark the start of a fault, its removal, and
-// the verification that it has healed.
+// the final report on whether it was effective and has healed.
 
 /** The times that no excuse covers. */
 export function owedBetween(excused: readonly Stretch[]): Stretch[] {

@@ -1,4 +1,4 @@
-/** An operation's position in the witness, sorted by time and then by version. */
+/** When an operation takes effect. A fast path sorts these by time and then by version to get a valid order (the witness). */
 export type Moment = {
   readonly row: number;
   readonly time: number;

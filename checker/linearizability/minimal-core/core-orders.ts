@@ -2,6 +2,9 @@ import type { CoreOrders, DeadEnd } from "../../contracts/anomaly.ts";
 import type { Model } from "../../contracts/model.ts";
 import type { Operation } from "../../history/operation.ts";
 
+// Shows why a core (a few operations that are not linearizable) has no order. The other operations are relaxed, which makes them
+// optional. An observer changes no state, and a blind operation leads to the same state from every state.
+
 /** A larger core has too many orders to examine. */
 const coreMax = 6;
 const deadEndsMax = 12;

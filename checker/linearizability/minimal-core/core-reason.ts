@@ -4,6 +4,8 @@ import type { Operation } from "../../history/operation.ts";
 import { at, theOperations } from "../../reasons/wording.ts";
 import type { Core } from "./minimal-core.ts";
 
+// A core is a few operations that are not linearizable, whatever the others did. A dead end is where one of its orders fails.
+
 type Traits = Pick<Core, "isMinimal" | "areOthersTimely">;
 
 const listedMax = 2;

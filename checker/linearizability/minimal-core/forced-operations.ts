@@ -3,7 +3,11 @@ import type { Model } from "../../contracts/model.ts";
 import type { Operation } from "../../history/operation.ts";
 import type { Relaxation } from "./relax.ts";
 
-/** An order of a relaxed history with the earliest moments at which its operations can take effect. */
+/**
+ * An order of a relaxed history (one in which some operations were made optional), with the earliest moments at which its
+ * operations can take effect. The search for a smaller core uses it to see which of those also fit as recorded, without a new
+ * search. A place is an operation's position in the partition.
+ */
 export class Timeline {
   readonly #model: Model;
   /** `states[i]` holds from `times[i]` to `times[i + 1]`; the first from the beginning. */

@@ -4,8 +4,8 @@ const attemptsMax = 20_000;
 type Sets = readonly (readonly number[])[];
 
 /**
- * At most `size` places that hit every set; null when there are none, "too hard" after many attempts. Prefers the places that
- * come first in a set. Fastest if the shortest sets come first.
+ * A hitting set: at most `size` places (positions of operations) that include one from every set. Null when there is none, and
+ * "too hard" after many attempts. Prefers the places that come first in a set. Fastest if the shortest sets come first.
  */
 export function hittingSet(sets: Sets, size: number): number[] | null | "too hard" {
   let attempts = 0;

@@ -8,6 +8,9 @@ import { Probe } from "./probe.ts";
 import { lastReturn, returnOf, shrinkCore } from "./shrink-core.ts";
 import { smallerCore } from "./smaller-core.ts";
 
+// Shrinks a violation of linearizability to a few operations. A place is an operation's position in the partition's rows.
+// `probe.ask(places)` tests whether those operations still have no order when all others are relaxed, which makes them optional.
+
 /**
  * Operations that cannot be ordered even if everything else is relaxed (see `relax`). A core is minimal if none of its
  * operations can also be relaxed.

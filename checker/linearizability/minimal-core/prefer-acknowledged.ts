@@ -2,6 +2,9 @@ import { outcomes } from "../../history/operations.ts";
 import type { Probe } from "./probe.ts";
 import { explain, lastReturn, returnOf, shrinkCore } from "./shrink-core.ts";
 
+// A core is a set of operations that have no valid order even if all others are optional, and `probe.ask` tests a set for that. A
+// place is an operation's position in the partition. `universe` has the places that a core may be made of.
+
 /** The number of replacement candidates to examine, taken from those that returned last. */
 const candidatesMax = 256;
 /** Two probes for each halving of the candidates. */

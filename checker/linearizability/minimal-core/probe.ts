@@ -8,6 +8,9 @@ import { WingGongSearch } from "../search/wing-gong-search.ts";
 import { placeOf, Relaxation } from "./relax.ts";
 import { SupplySearch } from "./supply-search.ts";
 
+// Used to shrink a violation of linearizability to a core. A place is an operation's position in the partition. The kept
+// operations stay as recorded. All others are relaxed: observers are dropped, and mutations become optional.
+
 /** The step limit of one probe. A probe that exceeds it is abandoned and proves nothing. */
 const probeStepsMax = 20_000;
 /** How many of the latest sets without an order are compared with a new set. */

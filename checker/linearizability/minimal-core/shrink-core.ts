@@ -1,6 +1,9 @@
 import { never } from "../../history/operations.ts";
 import type { Probe } from "./probe.ts";
 
+// A core is a set of operations that have no valid order even if all others are optional, and `probe.ask` tests a set for that. A
+// place is an operation's position in the partition. A core is minimal if it needs each of its operations.
+
 export function returnOf(probe: Probe, place: number): number {
   return probe.relaxation.operations.return[place] ?? never;
 }

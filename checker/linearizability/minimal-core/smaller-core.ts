@@ -3,6 +3,9 @@ import { hittingSet } from "./hitting-set.ts";
 import type { Probe } from "./probe.ts";
 import { returnOf } from "./shrink-core.ts";
 
+// A core is a set of operations that have no valid order even if all others are optional, and `probe.ask` tests a set for that. A
+// place is an operation's position in the partition.
+
 /**
  * The smallest core among the places in `universe` (sorted by return), if it is smaller than `core`. Returns null if there is
  * none, or if `isSpent` becomes true first.

@@ -3,6 +3,9 @@ import type { Operations } from "../../history/operations.ts";
 import type { RuleOf } from "../search/machines/rule-machine.ts";
 import { TupleSet } from "../search/tuple-set.ts";
 
+// A fast engine for shrinking a violation of linearizability, which tests many sets of kept operations. A kept operation must
+// take effect as recorded. Any other is relaxed: it may take effect at any time after its call, or never.
+
 /** Each value is one bit. `accepts` holds the values in which the operation works. `sets` is 0 for an observer. */
 type Step = Record<"place" | "call" | "end" | "accepts" | "sets", number> & {
   /** The groups in `#kinds` that set an accepted value. */

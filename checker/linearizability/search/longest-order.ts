@@ -3,7 +3,7 @@ import { atLeast } from "./tuple-set.ts";
 
 /** Tracks how far a search got: the configuration with the most completed operations ordered, and that order. */
 export class LongestOrder {
-  /** How many were; -1 before there is a configuration. */
+  /** The number of completed operations that it has ordered; -1 before there is a configuration. */
   e: number = -1;
   frame: Int32Array<ArrayBuffer> = new Int32Array(16);
   #order = new Int32Array(64);

@@ -1,7 +1,10 @@
 import type { Configuration, Machine } from "./machines/machine.ts";
 import type { Partition } from "./partition.ts";
 
-/** Rules out configurations whose state has moved past an operation that is still to be ordered. */
+/**
+ * Rules out configurations of the search whose state has moved past an operation that is still to be ordered. This is not about
+ * clock time: progress is a number that no step lowers, such as a version, and a read of version 3 has the limit 3.
+ */
 export class TimeLimits {
   /** Highest progress at which each operation can still be ordered. */
   #limits = new Float64Array(64);

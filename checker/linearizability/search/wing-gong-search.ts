@@ -16,6 +16,9 @@ import { openAt, type SearchProgress, type SearchResult } from "./search-progres
 import { TimeLimits } from "./time-limits.ts";
 import { TupleSet } from "./tuple-set.ts";
 
+// The due operation `e` is the first to return among those that are not ordered yet. A blind operation, such as a write, leads to
+// the same state from every state. A lax `maybe` may have had no effect in any state. The witness is the order so far.
+
 /** Integers of a frame: return e, state, length of the witness, its choices, then the mask. */
 const headLength = 6;
 const eAt = 0;

@@ -1,6 +1,10 @@
 import { never, type Operations, outcomes } from "../../../history/operations.ts";
 import { type Clusters, initially, nobody } from "./clusters.ts";
 
+// Part of the fast path for registers. A cluster is one value with the operation that set it (its setter) and those that read it.
+// A core is a list of rows that have no valid order, even if all others are relaxed to optional. A block's zone is the time
+// between its earliest return and its latest call.
+
 /**
  * Joins clusters into blocks. A cas that found a value comes right after the reads of that value, so a block is a write (or
  * the initial null), its readers, the next cas, its readers, and so on.

@@ -2,6 +2,9 @@ import type { Operations } from "../../../history/operations.ts";
 import type { Blocks } from "./blocks.ts";
 import type { Clusters } from "./clusters.ts";
 
+// Part of the fast path for registers. A cluster is one value with its setter and its readers. A block is a write's cluster and
+// those that cas operations chained to it, and is named by its first cluster (its root).
+
 /** The maximum distance that a block is moved. */
 const movesMax = 16;
 const rounds = 2;

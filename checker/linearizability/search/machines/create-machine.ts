@@ -12,7 +12,7 @@ export type SearchTuning = {
   readonly vainFrom?: number;
 };
 
-/** The machine that runs the model over these operations fastest. */
+/** Chooses the fastest machine for these operations. A machine is the integer form of a model that the search runs. */
 export function createMachine(
   model: Model,
   operations: Operations,

@@ -1,6 +1,10 @@
 import type { Partition } from "../partition.ts";
 import { type ChoiceList, type Configuration, impossible, neverHappened } from "./machine.ts";
 
+// The branching of the linearizability search. In a configuration, the due operation `e` is the first to return among those that
+// are not settled (ordered, or dismissed as never having happened). Ids from `completed` on are open operations, and `underWay`
+// lists the completed ones in flight at each return. An optional operation need not have happened.
+
 /** The interface that `listChoices` needs from a machine of which only the steps are known. */
 type Steps = {
   next(state: number, id: number): number;

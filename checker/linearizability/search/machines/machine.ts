@@ -3,6 +3,10 @@ import type { Model } from "../../../contracts/model.ts";
 import { type Operations, outcomes } from "../../../history/operations.ts";
 import type { Partition } from "../partition.ts";
 
+// The interface between the linearizability search and a model. The due operation is the first to return among those that are not
+// ordered yet. An optional operation need not have happened, an observer changes no state, and a slot is an operation's bit in
+// the search's record of what is ordered.
+
 /** Result of `Machine.next`: the operation cannot have had its outcome in this state. */
 export const impossible = -1;
 

@@ -2,6 +2,8 @@ import { commonDivisor, countWhile } from "../../../base/numbers.ts";
 import type { Partition } from "../partition.ts";
 import type { Configuration } from "./machine.ts";
 
+// Part of the linearizability search for counters. An open add has an unknown outcome, so it may take effect late or never.
+
 /** Open adds that follow each other directly. */
 export type Run = {
   /** The group of the last one. */

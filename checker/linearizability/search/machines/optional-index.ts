@@ -3,7 +3,11 @@ import type { Partition } from "../partition.ts";
 import { atLeast, TupleSet } from "../tuple-set.ts";
 import { ChoiceList, type Configuration } from "./machine.ts";
 
-/** Rules of a partition by id, and the anchor (see `RuleMachine`) by state. */
+/**
+ * The rules of a partition's operations, by id. Each tests the state, or only its second field, against `when`. It leads to the
+ * state `hit` if the test passes and to `miss` otherwise, where -1 is impossible and -2 is no change. By state, `anchor` is the
+ * one state that stands for all with the same second field.
+ */
 export type LoadedRules = {
   readonly test: Uint8Array;
   readonly when: Int32Array;

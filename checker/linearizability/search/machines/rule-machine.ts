@@ -19,6 +19,10 @@ import {
 } from "./machine.ts";
 import { OptionalIndex } from "./optional-index.ts";
 
+// In rule form, a state is two integers, such as a value and its version. Each operation tests the state against `when`, and
+// leads to `hit` if the test passes and to `miss` otherwise. An anchor is the merged state that stands for one second field. The
+// due operation `e` is the first to return among those that the linearizability search has not ordered yet.
+
 /** In `#hit` and `#miss`: the state does not change. */
 const stay = -2;
 /** In `#when`: no state passes the test. */

@@ -12,6 +12,9 @@ import {
 } from "./machine.ts";
 import { OpenAmounts, type Run } from "./open-amounts.ts";
 
+// Runs counters in the linearizability search. An open add has an unknown outcome. The due operation `e` is the first to return
+// among those that are not ordered yet.
+
 /**
  * A machine for a model whose state is a sum. Adds commute and are always possible, so it can prune more than other machines.
  * It is enough to find one of the orders with the fewest open adds:
