@@ -40,7 +40,10 @@ export function lookAheadInRegister(
   };
 }
 
-/** Explains a register's culprit by naming the source of the value it saw and the write that replaced that value. */
+/**
+ * Explains the operation on a register that no order allows (the `culprit`), by naming the source of the value it saw and the
+ * write that replaced that value.
+ */
 export function explainRegister(
   operations: readonly Operation[],
   culprit: Operation,

@@ -1,5 +1,8 @@
 import type { CheckPart, CheckResult } from "./checker.ts";
 
+// A part is one aspect that a `valid` result may leave untested, such as the agreement of the replicas. Its witnesses are the
+// operations or keys that did test it. A part without any adds a caveat to the summary.
+
 /** A result before `withParts`. `shown` has the witnesses of each part, or a clause that says why the part has none. */
 export type ShownResult = CheckResult & {
   readonly shown?: Readonly<Record<string, number | string>>;

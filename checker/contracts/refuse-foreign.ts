@@ -7,6 +7,8 @@ import type { Checker } from "./checker.ts";
 import type { Model } from "./model.ts";
 import { withParts } from "./parts.ts";
 
+// Rejects the operations that a model or a checker cannot interpret (foreign ones), so that they cannot cause a wrong verdict.
+
 /** The function name of transactions. */
 export const transactionFunction = "txn";
 

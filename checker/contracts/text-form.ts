@@ -10,6 +10,7 @@ export const textKinds = {
   put: 2,
   /** `text` is appended to the state. */
   append: 3,
+  /** Never possible, such as a read whose result is not a string. */
   never: 4,
 } as const;
 

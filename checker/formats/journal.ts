@@ -10,7 +10,7 @@ import { observations } from "../history/served.ts";
 /** Codes of the kinds of lines. */
 export const lineTypes = { invoke: 0, ok: 1, fail: 2, info: 3 } as const;
 
-/** A process's state is the number of its open operation, or one of these codes. */
+/** A process's state is the number of its open operation, or one of these codes. A process is retired after an `info`. */
 const idle = -1;
 const retired = -2;
 

@@ -173,10 +173,7 @@ function missing(place: Place, due: Mutation): Damage {
   return { ...place, kind, offset, length: text.length, due, why };
 }
 
-/**
- * Classifies what was found in place of a record: a prefix is torn, up to a quarter changed is corrupt, and anything else is
- * lost.
- */
+/** A prefix of the record is torn, a copy with up to a quarter changed is corrupt, and anything else is a lost write. */
 function harmOf(found: string, text: string): Damage["kind"] {
   const piece = found.replace(/\.+$/, "");
   if (piece !== "" && text.startsWith(piece)) return "torn-record";

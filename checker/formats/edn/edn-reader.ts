@@ -18,7 +18,7 @@ export class EdnReader implements HistoryReader {
   readonly #lines: OpLines;
   readonly #forms: EdnForms;
   readonly #parser = new EdnParser();
-  /** How much of the mark has matched; -1 if the file begins with something else. */
+  /** How much of that first line (`absentMark`) has matched; -1 once it has matched fully, or the file begins otherwise. */
   #marked = 0;
 
   constructor(sink: OperationSink, options: OpLinesOptions = {}) {

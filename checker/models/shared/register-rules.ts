@@ -4,9 +4,9 @@ import { forms, type Operations, outcomes, type ValueColumn } from "../../histor
 const { ok, refused } = outcomes;
 
 /**
- * `read`, `write` and `cas` of single values as rules. The state is the pair (value id, 0).
- *
- * A history cannot be expressed as these rules if one of its values is itself a pair or a versioned value.
+ * `read`, `write` and `cas` of single values as rules, which the search runs in place of `step`. The state is the pair (value id,
+ * 0). A rule compares the state with `a`, and has the effect `onHit` if they match and `onMiss` otherwise. A history cannot be
+ * expressed as these rules if one of its values is itself a pair or a versioned value.
  */
 export const registerRules: RuleForm = {
   rises: false,

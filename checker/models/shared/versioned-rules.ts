@@ -4,9 +4,9 @@ import { forms, type Operations, outcomes } from "../../history/operations.ts";
 const { ok, refused } = outcomes;
 
 /**
- * `get` and conditional `put` as rules. The state is the pair (value id, version).
- *
- * A history can be expressed as these rules only if all its arguments and results are versioned values.
+ * `get` and conditional `put` as rules, which the search runs in place of `step`. The state is the pair (value id, version). A
+ * rule compares the state with (`a`, `b`), or only its version with `b`, and has the effect `onHit` if they match and `onMiss`
+ * otherwise. A history can be expressed as these rules only if all its arguments and results are versioned values.
  */
 export const versionedRules: RuleForm = {
   rises: true,
