@@ -9,6 +9,7 @@ import { formatTime, silenceAt } from "../../history/unavailability.ts";
 import { Stalls } from "../evidence/stalls.ts";
 
 const withinMsDefault = 10_000;
+const parts = [part("caught-up", "the catch-up of the replicas", "the replicas were not compared")];
 
 /**
  * Checks that a core of the cluster (the nodes that were reconnected) serves requests again within a bound once it is
@@ -23,8 +24,6 @@ const withinMsDefault = 10_000;
  * `deposed` describes how `leader`, which the whole core heard from in `term`, lost its leadership; an isolated node must not
  * cause that (Raft thesis §9.6). The verdict is `unknown` if the run ended before this line, or if a stall explains the delay.
  */
-const parts = [part("caught-up", "the catch-up of the replicas", "the replicas were not compared")];
-
 export const checker: Checker = {
   name: "liveness",
   summary: "a healed cluster elects a leader, accepts a write and catches up within a time limit",

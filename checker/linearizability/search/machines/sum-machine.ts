@@ -56,6 +56,7 @@ export class SumMachine extends Machine {
   }
 
   turnTo(operations: Operations): boolean {
+    if (!this.#form.isExact(operations)) return false;
     this.operations = operations;
     this.#ruleOf = this.#form.prepare(operations);
     return true;
