@@ -64,7 +64,7 @@ async function send(address: URL, body: string, signal: AbortSignal): Promise<Re
 function proxyAdvice({ protocol }: URL): string {
   const name = protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
   if (!process.env[name] && !process.env[name.toLowerCase()]) return "";
-  return `; Node.js uses ${name} only with NODE_USE_ENV_PROXY=1, in versions 22.21, 24 and later`;
+  return `; Node.js uses ${name} only with NODE_USE_ENV_PROXY=1`;
 }
 
 /** `fetch` rejects URLs that contain credentials. */

@@ -62,6 +62,7 @@ t.test("only an engine behind another machine's address is remote", (t) => {
     [rootless]: null,
     "tcp://127.0.0.1:2375": null,
     "tcp://localhost:2375": null,
+    "tcp://127.example.com:2375": "127.example.com",
     "tcp://docker:2375": "docker",
     "ssh://me@server": "server",
   };

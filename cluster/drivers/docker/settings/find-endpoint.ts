@@ -94,6 +94,6 @@ function localAddress(): string {
 export function remoteHost({ address }: Endpoint): string | null {
   if (/^(?:unix|npipe):/.test(address)) return null;
   const { hostname } = new URL(address);
-  const isLoopback = /^(?:localhost|127\..*|\[::1\])$/.test(hostname);
+  const isLoopback = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostname);
   return isLoopback ? null : hostname;
 }

@@ -70,7 +70,8 @@ async function queryHelper(
   } catch (error) {
     const { stdout = "", message } = error as Error & { readonly stdout?: string };
     // Never include the helper's output, which may contain a password.
-    const [reason] = message.split("\n");
+    const reason =
+      error instanceof SyntaxError ? `${program} printed no JSON` : message.split("\n")[0];
     if (!notFound.test(stdout)) onProblem(`cannot get the credentials for ${registry}: ${reason}`);
     return null;
   }

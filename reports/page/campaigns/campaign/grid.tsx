@@ -16,7 +16,7 @@ export function GridSection(props: {
     <Section id="grid" title="Workloads, systems and schedules">
       <Table class="matrix" head={["Workload", ...grid.schedules.map(scheduleName)]}>
         {grid.rows.map((row) => (
-          <tr key={`${row.workload} ${row.subject} ${row.bug}`}>
+          <tr key={`${row.workload} ${row.subject} ${row.bug} ${row.image}`}>
             <th scope="row">
               {row.workload} {systemName(row) !== row.workload && <small>{systemName(row)}</small>}
             </th>
