@@ -58,6 +58,7 @@ function Sections(props: { timeline: TimelineModel; moves: Moves; links: Links }
   const { data, state } = timeline;
   const { view } = data;
   const { result } = view;
+  // `view.focuses` has the explained anomalies, and `position` selects the one that is shown.
   const position = useObserved(state, ({ anomaly }) => anomaly);
   const selected = useObserved(state, (now) => now.selected);
   const anomaly = view.focuses[position] !== undefined && (

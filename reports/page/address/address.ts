@@ -4,7 +4,7 @@ import { initialState, type TimelineState } from "../timeline/model/timeline-sta
 import { hashOfState, namesViewport, sectionOfHash, stateOfHash } from "./hash.ts";
 import { ownerOfLine } from "./line-owner.ts";
 
-/** Browsers reject more frequent URL changes. */
+/** A pan or a zoom (a "glide") updates the URL after this pause, because browsers reject frequent URL changes. */
 const glideMs = 250;
 /** Choices made within this time form one entry in the browser's history. */
 const burstMs = 500;

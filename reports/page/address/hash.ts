@@ -5,6 +5,9 @@ import { homeOf, type Run } from "../timeline/model/opening-view.ts";
 import { initialState, type Sort, type TimelineState } from "../timeline/model/timeline-state.ts";
 import type { Viewport } from "../timeline/model/viewport.ts";
 
+// Converts between the URL's hash and the state of a run's page. `viewport` (`t`) is the timeline's visible range, `stretch`
+// (`marked`) is the range that the reader selected, and "home" is the range at which an anomaly opens.
+
 /**
  * Applies a hash (`#op=1234&key=k3&t=12.41..13.2`) to the initial state, ignoring unknown fields. Returns null if the hash has
  * no fields (`""`, `#faults`).

@@ -1,5 +1,7 @@
 import type { OperationTable } from "../../operations/operation-table.ts";
 
+// Lets a link such as `#op=1234` name either line of an operation. The table stores only the index of each call.
+
 /**
  * Maps a history line to the `index` of its operation. The line is either a call or a completion, and completions between two
  * calls appear in time order. Returns `index` unchanged if the owner is ambiguous, as with nemesis lines or simultaneous

@@ -7,7 +7,7 @@ import { DataTable, Section } from "../shared/table.tsx";
 import { FoldedList } from "./exploration.tsx";
 import { Status } from "./status.tsx";
 
-/** Each operation's calls, and what each fault at them did. */
+/** For an exploration: the calls between services that each operation makes, and the result of each fault at such a call. */
 export function CallCoverage({
   stats: { faults = [], leftOut = [], bestEffort = [], results },
 }: {

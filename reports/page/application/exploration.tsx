@@ -20,6 +20,9 @@ import { DataTable, numeric, Section, Table } from "../shared/table.tsx";
 import { Matrix } from "./pair-matrix.tsx";
 import { Status } from "./status.tsx";
 
+// The main sections in the report of `whitewater explore`. A pair is two requests or background jobs that ran at the same time. A
+// trial is one such experiment, and a control sends the same requests one after the other to show the correct result.
+
 type Explored = NonNullable<ViewModel["explored"]>;
 type OnFinding = (number: number) => void;
 

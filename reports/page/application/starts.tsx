@@ -5,6 +5,7 @@ import { DataTable, Section } from "../shared/table.tsx";
 import { FoldedList } from "./exploration.tsx";
 import { Status } from "./status.tsx";
 
+/** The trials of an exploration that killed a service during its start, with the result of each. */
 export function Starts({ checks }: Pick<RunResult, "checks">): VNode | null {
   const { faults = [], leftOut = [] } = startsIn(checks) ?? {};
   if (faults.length === 0) return null;

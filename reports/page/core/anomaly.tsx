@@ -21,6 +21,9 @@ import { Exchanges } from "./exchanges.tsx";
 import { Pager } from "./pager.tsx";
 import { StoryTable } from "./story.tsx";
 
+// A `Focus` is one anomaly with its explanation. Its core is the small set of operations that shows it, and `bands` are the run's
+// faults. Only a finding of an exploration has a `diff`, and only an anomaly of an application has a `suspect`.
+
 type Props = {
   readonly focuses: readonly Focus[];
   readonly position: number;

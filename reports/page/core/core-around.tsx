@@ -10,6 +10,9 @@ import { percent, stretch } from "./core-place.ts";
 import { isSeen, placeOn, type Stretch } from "./core-scale.ts";
 import { statesSeen } from "./core-states.ts";
 
+// The rows around the operations in the drawing of an anomaly: faults above, and nodes and the time axis below. `scale` lists the
+// segments of that axis, on which long gaps are compressed. The blamed fault is the one that the explanation names.
+
 /** Pixel heights in a node's row, for its role and for each state below it. */
 const roleHeight = 22;
 const stateHeight = 20;

@@ -22,7 +22,10 @@ export type CoreProps = {
   readonly onSelect: (index: number) => void;
 };
 
-/** The core's operations in real time, one per row, with the faults behind them and the nodes' roles below. */
+/**
+ * Draws an anomaly's core, the few operations that show it, in real time and one per row. The faults (`bands`) are behind them,
+ * and the nodes' roles are below.
+ */
 export function CoreDrawing(props: CoreProps): VNode | null {
   const { focus, selected, onSelect } = props;
   const core = coreOf(focus);

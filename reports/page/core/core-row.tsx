@@ -17,7 +17,7 @@ type Props = {
   readonly onSelect: (index: number) => void;
 };
 
-/** One operation: its client and request next to its bar, and its detail lines below. */
+/** One operation in the drawing of an anomaly: its client and request next to its bar, and its detail lines below. */
 export function CoreRow({ row, letter, scale, bands, isSelected, onSelect }: Props): VNode {
   const { operation, height } = row;
   const { index, part } = operation;

@@ -3,7 +3,7 @@ import type { FocusOperation } from "../../explanation/anomaly-view.ts";
 import { describeSteps } from "../../wording/describe.ts";
 import { placeOn, type Stretch } from "./core-scale.ts";
 
-/** The layout of a row of the core, in pixels from the row's top. */
+/** The layout of one operation's row in the drawing of an anomaly, in pixels from the row's top. */
 export type CoreRowPlaces = {
   readonly operation: FocusOperation;
   /** The lines of the request. Any step of a transaction may be the conflicting one, so none may be cut off. */

@@ -2,6 +2,9 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane, StateSpan } from "../../nodes/node-lanes.ts";
 import { isSeen, type Stretch } from "./core-scale.ts";
 
+// Chooses and labels the node states in the drawing of an anomaly. A node is `cut` if a partition separates it from more than
+// half of the other nodes involved, and otherwise `partly-cut`.
+
 /** A node's state with its label. */
 export type StateText = StateSpan & { readonly words: string };
 

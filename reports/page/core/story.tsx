@@ -4,7 +4,10 @@ import { formatPlace, printable } from "../../wording/describe.ts";
 import { LogLink } from "../address/links.tsx";
 import { numeric, Table } from "../shared/table.tsx";
 
-/** Each participant's actions in its own column. A column is shaded while its participant waits. */
+/**
+ * A story is the checker's step-by-step account of an anomaly. Each participant has its own column. A column is shaded while its
+ * participant waits.
+ */
 export function StoryTable({ story }: { readonly story: Story }): VNode {
   const { title, axis = "Time", columns, rows } = story;
   const markOf = (row: number, column: number): string => {

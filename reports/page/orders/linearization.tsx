@@ -17,6 +17,9 @@ import { type Point, pageOf, pointsOf, underWay } from "./order-points.ts";
 import { partialOrders } from "./order-prefixes.ts";
 import { PartialOrderList } from "./partial-orders.tsx";
 
+// The "Linearization" section of a report. If a key has no valid order, `stuck` is the first operation to complete that no order
+// can include, and the order that is shown ends before it.
+
 /** The number of operations per page of an order. */
 const pageSize = 60;
 

@@ -2,7 +2,7 @@ import { noKey } from "../../explanation/anomaly-analysis.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { CheckerResult } from "../../result.ts";
 
-/** The valid prefix of one order of a core. */
+/** The valid prefix of one order of an anomaly's core, which is a small set of operations that contradict each other. */
 export type PartialOrder = {
   /** The operations that are valid in this order. */
   readonly held: readonly PairedOperation[];

@@ -18,6 +18,7 @@ export type NodeLines = Pick<InsideNode, "node" | "events" | "traced" | "log"> &
 
 const always: TimeWindow = { from: -Infinity, to: Infinity };
 
+/** `inside` has the lines in the windows around the anomalies. `traced` lists the periods in which it has a node's whole trace. */
 export function nodeLines(view: ViewModel, inside: Inside, logs: LogTexts): NodeLines[] {
   const startedMs = Date.parse(view.result.startedAt);
   return [...new Set([...view.result.nodes, ...Object.keys(logs)])].map((node) => {

@@ -103,6 +103,7 @@ type FaultRowProps = {
   /** Undefined if the fault was never injected. */
   readonly band: FaultBand | undefined;
   readonly targets: string;
+  /** How many operations were invoked while the fault was active. */
   readonly met: number | undefined;
   /** The probes after the heal saw no remaining effect. */
   readonly isGone: boolean;

@@ -15,6 +15,7 @@ export type Surface = {
   readonly onClick: (point: { readonly x: number; readonly y: number }) => void;
 };
 
+/** A drag in progress. `mark` selects a time range, and `x` and `start` are the position and the visible range at its start. */
 type Held = {
   readonly kind: "pan" | "mark";
   readonly x: number;

@@ -21,6 +21,9 @@ import { firstEndingAt } from "./lanes/lane-summary.ts";
 import { type Row, toTime, toX } from "./model/layout.ts";
 import type { Scene } from "./model/scene.ts";
 
+// Hit testing and tooltips for the timeline. A "reach" is how far from a target the pointer may be. An electorate is a group of
+// nodes with its own leader, such as a shard. `mask` has a 1 for each operation that matches the filter.
+
 /** What is under the pointer. */
 export type Pointed = {
   readonly x: number;

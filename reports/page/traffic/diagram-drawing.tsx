@@ -75,6 +75,7 @@ export function Drawing({ rows, first, arrows, lanes, lanePx, bands, selected }:
   );
 }
 
+/** Selects a row's colour in the style sheet. A `copy` is a duplicate of a message that had already arrived. */
 export function toneOf({ kind, lanes, label, message }: Row): string {
   if (kind === "lost") return "lost";
   if (kind === "copy" || label === "error" || message?.isStale) return "odd";

@@ -124,6 +124,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
   );
 }
 
+/** Computes the data of all sections. `nights` has the summaries of the earlier campaigns with this name, and of this one. */
 function analyse(result: CampaignResult, earlier: CampaignData["earlier"]) {
   const { runs, planned = [] } = result;
   const nights = [...earlier, summaryOf(result, "")];

@@ -40,6 +40,8 @@ export function FindingDetails(
   props: DetailsProps & { readonly finding: CampaignFinding; readonly children: ComponentChildren },
 ): VNode {
   const { finding, place, variants, onChoose } = props;
+  // `nights` is the number of campaigns that saw the finding. `base` is the URL of a campaign's folder, or null if it was
+  // deleted.
   const { name, state, nights, first, last } = finding;
   const { base = null } = finding.shrink ?? {};
   const folder = finding.shrink ? shrunkDir(finding.shrink) : null;

@@ -22,6 +22,7 @@ import { Cause, type DetailsProps, FindingDetails } from "./finding-diagnosis.ts
 type ListProps = DetailsProps & {
   readonly list: keyof FindingLists;
   readonly baseline: Notes | undefined;
+  /** The summaries of the campaigns with this name, oldest first. */
   readonly nights: readonly CampaignSummary[];
   /** The findings after each campaign, oldest first. */
   readonly history: readonly (readonly Finding[])[];
@@ -63,6 +64,7 @@ function FindingRow(props: ListProps & { readonly finding: CampaignFinding }): V
   const state = stateName(finding);
   const command = isSeen(finding) && reproduceCommand(place, base, run.runDir, run.access);
   const cells = plural(Object.keys(finding.cells).length, "cell");
+  // A finding's name starts with its system: `raft-kv, stale read`.
   const title = prose(capitalized(name.slice(name.indexOf(", ") + 2)));
   return (
     <li class={`finding ${list}`}>

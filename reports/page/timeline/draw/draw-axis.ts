@@ -37,6 +37,10 @@ function niceStep(atLeast: number): number {
   return ([1, 2, 5].find((digit) => digit * power >= atLeast) ?? 10) * power;
 }
 
+/**
+ * Draws the name of each row in the gutter, the column to the left of the timeline. An electorate is a shard or role with its own
+ * leader.
+ */
 export function drawGutter(context: CanvasRenderingContext2D, scene: Scene): void {
   const { layout, palette, view } = scene;
   context.textAlign = "right";

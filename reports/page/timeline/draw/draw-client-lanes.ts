@@ -12,6 +12,9 @@ import { inksOf } from "../palette.ts";
 import { drawText } from "./draw-marks.ts";
 import { type Inks, type LaneBox, type Pixels, paintBar, paintCounts } from "./lane-pixels.ts";
 
+// Draws the operations on the timeline. Narrow ones are counted per column of pixels, and `wide` ones get their own bars. The
+// outcome codes are 0 for ok, 1 for fail and 2 for info. `mask` has a 1 for each operation that matches the filter.
+
 /** Draws the client lanes of a scene. */
 export type OperationPainter = (context: CanvasRenderingContext2D, scene: Scene) => void;
 

@@ -4,6 +4,7 @@ import { toX } from "../model/layout.ts";
 import type { Scene } from "../model/scene.ts";
 import { wordsOf } from "./draw-words.ts";
 
+/** Draws each fault as a labelled bar in the row of its kind, and tints the timeline below it. */
 export function drawFaults(context: CanvasRenderingContext2D, scene: Scene): void {
   const { layout, viewport, width, palette } = scene;
   for (const row of layout.faultRows) {
@@ -20,7 +21,7 @@ export function drawFaults(context: CanvasRenderingContext2D, scene: Scene): voi
       context.globalAlpha = 0.85;
       context.fillRect(x, row.top + 2, end - x, row.height - 4);
       context.globalAlpha = 1;
-      // A fault that no probe confirmed is hollow, because it proves nothing.
+      // A fault whose probe saw no effect is hollow, because it proves nothing.
       if (band.effective === false) {
         context.fillStyle = palette.panel;
         context.fillRect(x + 1.5, row.top + 3.5, end - x - 3, row.height - 7);

@@ -19,7 +19,7 @@ export function drawHighlights(
   if (stretch !== null) drawStretch(context, scene, stretch);
   if (pointer !== null) drawPointer(context, scene, pointer.x);
   if (highlights.moment !== null) drawMoment(context, scene, highlights.moment);
-  // Draw the culprit last so that nothing covers it.
+  // `marked` starts with the operation that cannot be ordered. Draw it last, so that nothing covers it.
   for (const index of [...marked].reverse()) {
     drawRing(context, scene, table.rowOf(index), {
       colour: scene.palette.culprit,

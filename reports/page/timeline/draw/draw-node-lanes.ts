@@ -23,7 +23,10 @@ const onLinks: ReadonlySet<string> = new Set(["slow", "lossy", "reset", "late", 
 /** States in which the node has no process. */
 const isGone: ReadonlySet<string> = new Set(["down", "retired", "exited"]);
 
-/** Draws the lanes of the electorates and the nodes. `drawNodeWords` adds the labels later. */
+/**
+ * Draws the lanes of the nodes, and of the shards and roles with their own leaders (electorates). `drawNodeWords` adds the labels
+ * later.
+ */
 export function drawNodes(context: CanvasRenderingContext2D, scene: Scene): void {
   eachNode(scene, (row, lane) => {
     const { roles, states, boxOf } = spansIn(scene, row, lane);

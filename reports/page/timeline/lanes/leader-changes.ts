@@ -11,7 +11,10 @@ export type LeaderChange = {
   readonly label: string;
 };
 
-/** Electorates have their own lanes instead. With undeclared shards, the roles do not show who replaced whom. */
+/**
+ * The leader changes that the timeline flags. Shards and roles with their own leaders (electorates) have lanes instead. If
+ * several nodes claim to lead (`claimants`), their roles do not show who replaced whom, so the recorded failovers are used.
+ */
 export function leaderFlags({ nodes, electorates, result }: ViewModel): LeaderChange[] {
   if (electorates.length > 0) return [];
   if (result.exercised?.claimants === undefined) return leaderChanges(nodes);

@@ -5,6 +5,7 @@ import type { Viewport } from "./viewport.ts";
 
 // The timeline's layout in CSS pixels, shared by drawing and hit testing.
 
+/** The width of the column of row names, to the left of the time axis. */
 export const gutter = 100;
 export const axisHeight = 22;
 const leaderRowHeight = 16;
@@ -28,10 +29,12 @@ export type Layout = {
   /** Labels of leader changes; null when none is known. */
   readonly leaderRow: Row | null;
   readonly faultRows: readonly (Row & { readonly kind: string; readonly bands: FaultBand[] })[];
+  /** One row for each shard or role that has its own leader. */
   readonly electorateRows: readonly Row[];
   readonly headings: readonly (Row & { readonly text: string })[];
   readonly nodeRows: readonly Row[];
   readonly kubernetesRows: readonly (Row & KubernetesLane)[];
+  /** The area of all client lanes. */
   readonly lanes: Row;
   readonly laneHeight: number;
 };

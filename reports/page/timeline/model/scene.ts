@@ -37,5 +37,6 @@ export type Highlights = {
   readonly marked: readonly number[];
   /** When an anomaly without operations happened. */
   readonly moment: number | null;
+  /** The time range that the reader selected. */
   readonly stretch: Viewport | null;
 };

@@ -14,7 +14,7 @@ export type Moves = {
   /** A factor below 1 zooms in. The anchor defaults to the middle. */
   readonly scale: (factor: number, anchor?: number) => void;
   readonly fit: () => void;
-  /** Shows the anomaly and selects its culprit. */
+  /** Shows the anomaly, and selects its operation that cannot be ordered. */
   readonly jump: () => void;
   /** Selects an operation, and keeps the visible range. */
   readonly select: (index: number | null) => void;
@@ -29,6 +29,7 @@ export type Moves = {
   /** Selects the next or previous operation that matches the filter, in call order. */
   readonly stepMatch: (by: 1 | -1) => void;
   readonly filter: (change: Partial<Filter>) => void;
+  /** Selects a time range (a "stretch"), or clears it. */
   readonly mark: (stretch: Viewport | null) => void;
   readonly zoomToStretch: () => void;
   readonly sort: (sort: Sort) => void;
