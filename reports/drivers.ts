@@ -4,6 +4,7 @@ import type { RunResult } from "./result.ts";
 
 type Name = RunResult["driver"];
 
+/** Every trait that a driver can have, with its default. Each entry in `drivers` overrides some of them. */
 const none = {
   /** Completes "Start 3 nodes of etcd". */
   where: "",

@@ -25,7 +25,7 @@ export type RunFiles = {
   readonly omittedLogBytes?: Readonly<Record<string, number>>;
   /** For systems that leave no trace. */
   readonly reportedRoles?: ReportedRoles;
-  /** Read only for an invalid run. */
+  /** The shard of each key over time. It is read only for an invalid run. */
   readonly keyShards?: KeyShards | undefined;
   /** The trace lines that lanes need (`role`, `start`, `status`), by node. */
   readonly trace: Readonly<Record<string, readonly TraceLine[]>>;

@@ -21,17 +21,20 @@ import type { RunResult } from "./result.ts";
 import type { RunFiles } from "./run-files.ts";
 import type { Diagnosis } from "./wording/next-steps.ts";
 
-/** Everything the page shows, JSON values only. */
+/** Everything that a run's report shows, as JSON values only. */
 export type ViewModel = LoadStructure & {
   readonly result: RunResult;
   readonly claims: WordedClaims;
   /** Where the time axis ends, nanoseconds. */
   readonly endNs: number;
+  /** The anomalies that the report shows, each with its explanation, the worst first. */
   readonly focuses: readonly Focus[];
+  /** The injected faults, each as a range on the time axis. */
   readonly bands: readonly FaultBand[];
   /** How many operations were invoked while a fault was active, by its id. */
   readonly operationsDuring: Readonly<Record<string, number>>;
   readonly nodes: readonly NodeLane[];
+  /** One lane for each shard or role that has its own leader. */
   readonly electorates: readonly ElectorateLane[];
   /** How many shards are missing from `electorates`. */
   readonly hiddenShards: number;

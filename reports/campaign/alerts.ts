@@ -21,6 +21,7 @@ type CampaignAlerts = {
   readonly isAlarm: boolean;
 };
 
+/** Something that a campaign left untested, with its heading in the report's "Not tested" section. */
 export type Gap = CampaignAlerts & { readonly title: string };
 
 const datesMax = 4;
@@ -61,6 +62,7 @@ export function gapsOf(result: Current, earlier: Earlier): Gap[] {
   ];
 }
 
+/** `3 campaigns in a row have passed.` Empty unless this campaign and the previous one passed, and none is missing in between. */
 export function streakInWords(result: Current, earlier: Earlier): string[] {
   if (campaignVerdict(result) !== "valid" || lostCampaigns(result, earlier).length > 0) return [];
   const green = 1 + countLatest(earlier, isGreen);
@@ -83,6 +85,7 @@ function missedCanaries({ canaries = [] }: Pick<CampaignResult, "canaries">): st
     .map((canary) => `The ${canaryInWords(canary)}. Other bugs may have been missed, too.`);
 }
 
+/** Sentences about the scheduled campaigns that did not run, and about the latest ones that had no valid or invalid run. */
 function lostCampaigns(
   { startedAt }: Pick<CampaignResult, "startedAt">,
   earlier: readonly Pick<CampaignSummary, "startedAt" | "counts">[],

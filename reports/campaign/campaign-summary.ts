@@ -49,6 +49,7 @@ export type CampaignSummary = {
   }[];
   /** The mean number of parallel runs, and the time for the canaries. Absent in files of earlier versions. */
   readonly pace?: { readonly jobs: number; readonly canariesMs: number } | undefined;
+  /** The invalid runs, grouped by cell and symptoms. Findings are derived from them. */
   readonly sightings: readonly Occurrence[];
   /** By system, the ids of the claims that held. Absent in files of earlier versions. */
   readonly held?: Readonly<Record<string, readonly string[]>>;
@@ -74,6 +75,7 @@ export type Occurrence = {
 
 const sentenceCharactersMax = 300;
 
+/** A cell is a set of runs that differ only in their seed. Pass an empty `base` for the campaign of the page itself. */
 export function summaryOf(result: CampaignResult, base: string): CampaignSummary {
   const { runs } = result;
   return {
@@ -161,7 +163,7 @@ function versionOf(digest: RunDigest | undefined): string | null {
   return system ?? program ?? (commit === undefined ? null : `Whitewater ${commit}`);
 }
 
-/** The counts of each cell across all campaigns, by `cellKey`. */
+/** The counts of each cell across all campaigns (`nights`), by `cellKey`. */
 export function cellsOverCampaigns(nights: readonly CampaignSummary[]): Map<string, OverCampaigns> {
   const all = nights.flatMap(({ cells }) => cells);
   return new Map(

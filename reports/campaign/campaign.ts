@@ -67,7 +67,7 @@ export type Notes = Readonly<Record<string, string>>;
 /** One cell of the matrix, with its planned number of runs. */
 export type PlannedCell = CellName & { readonly runs: number };
 
-/** The fields that identify a cell of the matrix. */
+/** Identifies a cell of the matrix, whose runs differ only in their seed. `subject` is the system under test. */
 export type CellName = {
   readonly workload: string;
   readonly schedule: string;
@@ -223,7 +223,7 @@ export type VacuousRuns = {
   readonly isTolerated: boolean;
 };
 
-/** The parts of an exploration are one test, and one of them may get only trials that are impossible. */
+/** Identifies a run's cell. All parts of an exploration count as one cell, because one part may get only impossible trials. */
 function keyOf({ workload, schedule, subject, bug, image, explored }: CampaignRun): string {
   return JSON.stringify([workload, explored ? null : schedule, subject, bug, image]);
 }

@@ -10,6 +10,9 @@ import {
 } from "./campaign.ts";
 import { mayBe, nameFinding, type Symptom } from "./findings/name-finding.ts";
 
+// Groups a campaign's runs into cells, names them and counts their outcomes. The runs of one cell differ only in their seed.
+// `subject` is the system under test, and a symptom is the kind of anomaly that one check found in a run.
+
 /** The number of runs by outcome. Outcomes that did not occur are absent. */
 export type OutcomeCounts = Readonly<Partial<Record<Outcome, number>>>;
 

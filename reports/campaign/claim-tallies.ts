@@ -5,6 +5,10 @@ import { cellName, systemName } from "./cells.ts";
 import type { Standing } from "./files/claim-digest.ts";
 import { wasExecuted } from "./run-figures.ts";
 
+// Adds up the claims of a campaign's runs, by system (`subject`). A claim is something that a run should show, such as a
+// failover. Its standing is `held`, `violated` or `undecided`. An untested claim is instead `required`, `optional`, `excluded`,
+// or `owed` if some other run of the campaign must test it.
+
 /** What the runs of one system showed of a claim. */
 export type ClaimTally = {
   readonly subject: string;

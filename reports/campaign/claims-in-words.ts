@@ -15,6 +15,9 @@ import {
 import { some } from "./evidence-gaps.ts";
 import type { Standing } from "./files/claim-digest.ts";
 
+// Words the claims of a campaign: what its runs should have shown, such as a failover, and how often they did. A standing is the
+// state of a claim in one run, `subject` is the system, and `nights` are the campaigns with the same name.
+
 export const claimColumns: readonly string[] = [
   "System",
   "Claim",

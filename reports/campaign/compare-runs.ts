@@ -18,6 +18,7 @@ export type ComparedRow = {
   readonly ratio: number | null;
 };
 
+/** Reads the value of one row from a run. */
 type Pick2 = (run: CampaignRun) => string | number | null | undefined;
 
 /** Compares all properties in which two runs can differ. */

@@ -7,6 +7,7 @@ type Counted = Pick<CampaignResult, "planned" | "runs">;
 /** A campaign's planned runs by outcome. Outcomes that did not occur are absent. */
 export type RunCounts = Omit<OutcomeCounts, "skipped"> & {
   readonly planned: number;
+  /** Runs that were executed, whatever their outcome. */
   readonly played: number;
   /** Runs that were skipped, or never started because the budget ran out or the campaign was stopped. */
   readonly notRun: number;

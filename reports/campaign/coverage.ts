@@ -50,7 +50,10 @@ export function reportedTurns(roles: ReportedRoles): RoleTurns[] {
     .map(Object.fromEntries);
 }
 
-/** The coverage of one run, in a fixed order and without zero counts. A node that leads any shard counts as a leader. */
+/**
+ * The coverage of one run, in a fixed order and without zero counts. `electorates` has the role changes of each group of nodes
+ * with its own leader, such as a shard. A node that leads any of them counts as a leader.
+ */
 export function coverageOf(
   faults: readonly FaultResult[],
   ...electorates: readonly RoleTurns[]

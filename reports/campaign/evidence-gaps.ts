@@ -33,6 +33,7 @@ export function hasListedSeeds(result: Evidence): boolean {
   return owedRuns(result).some((run) => run.hasListedSeed ?? result.hasListedSeeds);
 }
 
+/** Describes the skipped runs that a pass needs: each seed that the user listed, or otherwise one run of each cell. */
 function owedInWords(result: Evidence): string[] {
   const noun = hasListedSeeds(result) ? "listed run" : "cell";
   const fewer = hasListedSeeds(result) ? "use `seeds: { count: N }`" : "list fewer cells";

@@ -21,7 +21,10 @@ import { isKnown, isKnownRun } from "./findings/notes.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
 import { slowdowns } from "./slower-campaign.ts";
 
-/** `act` goes with every exit code except 0. `look` is a pass with a reservation, or an unfinished campaign. */
+/**
+ * The first line of a campaign's summary. The level `act` ("Action needed") goes with every exit code except 0. `look` ("Worth a
+ * look") is a pass with a reservation, or an unfinished campaign.
+ */
 export type Headline = { readonly level: "act" | "look" | "fine"; readonly text: string };
 
 export const headlineMarks = { act: "✕", look: "!", fine: "✓" } as const;

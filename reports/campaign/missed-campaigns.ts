@@ -1,3 +1,6 @@
+// Detects nightly campaigns that did not run. The schedule is inferred from the start times of the earlier campaigns. An "age" is
+// a number of days before `until`.
+
 const dayMs = 24 * 3_600_000;
 const weeksMax = 4;
 

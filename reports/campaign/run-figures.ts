@@ -4,7 +4,7 @@ import type { RunDigest } from "./files/digest.ts";
 
 /** A metric that is measured in each run and compared between builds and campaigns. */
 export type Figure = {
-  /** Stored in campaign summaries, so it must not change. */
+  /** Stored in campaign summaries, so it must not change. `gone` is the longest outage, and `served` is the throughput. */
   readonly id: "p50" | "p99" | "gone" | "served";
   /** Part of `campaign --json`, so it must not change either. */
   readonly name: string;

@@ -1,5 +1,8 @@
 import type { Verdict } from "porcupine-ts";
 
+// The statistics of `whitewater scorecard`, which measures how often Whitewater detects each planted bug, and whether it reports
+// false positives for the correct build. A run "catches" a bug if its verdict is `invalid`.
+
 /** The data that the scorecard needs about one run. */
 export type ScoredRun = {
   readonly seed: number;

@@ -2,6 +2,10 @@ import { fieldsOf, isListOf, isNumber, isText } from "../schema/shapes.ts";
 import { formatDuration } from "../wording/campaign-format.ts";
 import { formatCount, plural, printable } from "../wording/describe.ts";
 
+// Reports the progress of a search, which runs short sequences of faults (episodes) on a real cluster. A boot is one start of the
+// cluster with fresh data. A situation is a sequence of faults and their targets, whatever their timing. A log template is a log
+// line without its numbers and ids.
+
 /** What a search had reached after a boot. Every figure includes the earlier campaigns. */
 export type SearchPoint = {
   /** The time under load. */

@@ -13,7 +13,7 @@ const campaigns = { min: 7, max: 14 };
 const standardDeviations = 4.5;
 /** A smaller slowdown is not worth investigating. */
 const noticedRatio = 1.2;
-/** Shorter times are rounded up to these values. */
+/** Shorter times are rounded up to these values, because ratios of tiny times are noise. `gone` is the longest outage. */
 const shortestMs = { p50: 0.1, p99: 0.1, gone: 100, served: 0 };
 
 /** A figure that exceeds that of earlier campaigns by more than their normal variation. */

@@ -13,6 +13,9 @@ import {
 } from "./claim-tallies.ts";
 import type { Reached } from "./files/claim-digest.ts";
 
+// A system file can declare states that a campaign must reach. Each run records them as claims with the id `state/NAME`, and this
+// file adds them up for each system (`subject`).
+
 /** How often the runs of one system reached one of its declared states. */
 export type StateTally = Reached & {
   readonly subject: string;

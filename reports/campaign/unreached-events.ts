@@ -4,6 +4,9 @@ import type { CampaignResult } from "./campaign.ts";
 import { cellName } from "./cells.ts";
 import type { EventCoverage } from "./event-coverage.ts";
 
+// Shows which protocol events a campaign's simulated runs never reached, at all or during each kind of fault. An event "meets" a
+// fault if it happens on an affected node during the fault or close to it. `met` has one digit for each kind in `reached`.
+
 /** What none of the simulated runs of one system reached. */
 export type UnreachedEvents = {
   readonly runs: number;

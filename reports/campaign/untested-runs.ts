@@ -7,6 +7,8 @@ import {
   skipReasons,
 } from "./campaign.ts";
 
+// Groups the runs of a campaign that proved nothing by their reason, for the "Not tested" section of its report.
+
 /** Runs that left something untested for the same reason. `reason` is that of the example. */
 export type UntestedRuns = {
   readonly title: string;

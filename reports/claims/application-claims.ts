@@ -4,6 +4,9 @@ import { plural } from "../wording/describe.ts";
 import { placeName } from "../wording/node-list.ts";
 import type { SettledClaim } from "./claim.ts";
 
+// A claim is something that a run should show. For an application, each place (a service, or the calls from one service to
+// another) gets the claim that a fault took effect there. `witnesses` is the number of such faults.
+
 const whyNotTested = {
   excluded: "excluded by `faults: false`",
   "no-fault": "no fault took effect",

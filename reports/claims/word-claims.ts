@@ -4,6 +4,9 @@ import { groupBy } from "../group-by.ts";
 import { capitalized, firstFew, formatCount, plural, printable } from "../wording/describe.ts";
 import { type ClaimStatus, familyOf, isMissing, type SettledClaim } from "./claim.ts";
 
+// Words a run's claims: what it should show, such as a failover. A claim's family is the first part of its id, such as `failover`
+// in `failover/shard:b`. The family `complete` has the claims that the run as a whole was complete.
+
 /** One line of the list of claims. `optional` is an optional claim that was not tested. */
 export type ClaimLine = {
   readonly status: ClaimStatus | "optional";
@@ -61,7 +64,7 @@ export function wordClaims(claims: readonly SettledClaim[]): WordedClaims {
   };
 }
 
-/** An exploration holds calls, so its claims pass. */
+/** In an exploration, to "hold" means to pause a call, so its report says that claims "passed". */
 export function wordForHeld(claims: readonly SettledClaim[]): string {
   return claims.some(({ check = "" }) => isOfTrials({ checker: check })) ? "passed" : "held";
 }

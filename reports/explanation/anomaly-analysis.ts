@@ -14,6 +14,9 @@ import {
 } from "../wording/describe.ts";
 import type { AnomalyClass } from "./anomaly-classes.ts";
 
+// The types and phrases that all explanations of anomalies share. An anomaly's core is a small set of operations that shows it. A
+// "copy" is one attempt of a request that its client may have sent several times.
+
 /** Access to a run's operations, for explanations. */
 export type Lookup = {
   /** By the index of its invocation. */

@@ -32,6 +32,10 @@ import {
 } from "./values/resends.ts";
 import { refusalClause } from "./values/taken-for-refusal.ts";
 
+// Builds the sentence that says why an anomaly happened. The culprit is the operation that cannot be ordered, and the rival
+// contradicts it. `serving` is the role of the node that served an operation, and `inside` is an invariant violation in the
+// nodes' traces. A band is a fault's time range, and a copy is one attempt of a retried request.
+
 /** What is known about an anomaly that clients saw. */
 type Scene = ReturnType<typeof sceneOf>;
 

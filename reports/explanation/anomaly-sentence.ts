@@ -23,6 +23,9 @@ import { lostAtPowerLoss } from "./values/lost-at-power-loss.ts";
 import { lostToClock } from "./values/lost-to-clock.ts";
 import { withLoss } from "./values/lost-write.ts";
 
+// Chooses the explanation for each kind of anomaly, and then refines it with the run's faults (`bands`) and client groups. The
+// culprit is the operation that cannot be ordered, and the rival contradicts it. `serving` is the role of a node that served one.
+
 /** The first anomaly of the check that examined the nodes' traces. */
 export function insideOf(checks: readonly CheckerResult[]): InvariantViolation | null {
   const check = checks.find(isInside);

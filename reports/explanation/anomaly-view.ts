@@ -48,6 +48,9 @@ import type { Explained, RunFacts } from "./run-facts.ts";
 import { exchangesOf, type ShownExchanges } from "./shown-exchanges.ts";
 import { attemptsOf, decisiveCopy } from "./values/resends.ts";
 
+// The core of an anomaly is a small set of operations that shows it. The culprit is the one that cannot be ordered, and the rival
+// contradicts it most directly. A "copy" is one attempt of a retried request.
+
 const contextMax = 8;
 
 /** One anomaly with its surrounding operations, which the page shows in detail. */

@@ -10,6 +10,9 @@ import { worstAnomaly, worstCheck } from "./ranking.ts";
 import type { RunFacts } from "./run-facts.ts";
 import { withLoss } from "./values/lost-write.ts";
 
+// A class is the common name of an anomaly, such as `stale-read`. It can be more exact than the checker's `kind`: later
+// operations may show that a stale read was a lost write. Results store the class, and finding names use it.
+
 /** Adds the class of each check's first anomaly, derived from the operations and the nodes' roles. */
 export function classified(
   checks: readonly CheckerResult[],

@@ -41,6 +41,7 @@ export function explainAnomaly(
     return { class: "gave-up", text: exitClaim(anomaly), culprit: null, rival: null };
   }
   if (isDescribedByChecker(anomaly)) return explainByChecker(anomaly, lookup);
+  // The culprit is the operation that cannot be ordered, and the rival contradicts it. `caseOf` looks up the culprit.
   const one = caseOf(anomaly, lookup, copies);
   if (one === null) {
     const text = inWords(check.summary);

@@ -15,6 +15,9 @@ import {
 import { classOfKind } from "./anomaly-classes.ts";
 import { inWords, partsOfReason } from "./model-texts.ts";
 
+// The core of an anomaly is a small set of operations that shows it. The culprit is the one that cannot be ordered, and the rival
+// is the one that the sentence contrasts it with.
+
 /** A longer reason from the checker appears only on the page. */
 const reasonMax = 180;
 

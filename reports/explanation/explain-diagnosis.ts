@@ -24,6 +24,9 @@ import {
   wrongRejection,
 } from "./values/explain-versions.ts";
 
+// The checker's diagnosis names the pattern of an anomaly, such as a read of an older version, and the rival: the operation that
+// contradicts the culprit, which cannot be ordered. This file picks the function that words each pattern.
+
 type Words = (one: Diagnosed) => Said | null;
 
 const withRival =
@@ -61,6 +64,7 @@ export function explainDiagnosis(one: Case): Explanation | null {
   return said && { class: kind, rival, ...said };
 }
 
+/** Diagnoses an anomaly that was stored without a diagnosis, with the checker's own rules. */
 function diagnoseNow(one: Case): Diagnosis | undefined {
   const history = new Map(onKeyOf(one).map((each) => [each.index, asChecked(each)]));
   const checked = (each: PairedOperation): Operation => history.get(each.index) ?? asChecked(each);

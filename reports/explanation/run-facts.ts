@@ -12,6 +12,7 @@ import type { Rule } from "./raft/rules.ts";
 /** The facts from which a run's explanations are built. */
 export type RunFacts = {
   readonly lookup: Lookup;
+  /** The injected faults, each with its time range and its effect on each node. */
   readonly bands: readonly FaultBand[];
   readonly groups?: Groups;
   /** Empty if no node left a trace. */

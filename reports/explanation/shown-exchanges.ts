@@ -6,6 +6,9 @@ import { asVersioned, describeCall, formatMoment, printable } from "../wording/d
 import { formatResponse } from "../wording/format-response.ts";
 import { shellCommand } from "../wording/pasteable.ts";
 
+// Formats the requests and responses behind an anomaly for the report, with a `curl` command for each HTTP request. A lookup is
+// the read with which an application's check tests what a call did.
+
 /** A request as it went over the wire, and its response. Older results and commands have only the response. */
 type ShownExchange = {
   readonly title: string;

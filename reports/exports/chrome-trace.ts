@@ -6,6 +6,8 @@ import { describeCall, describeResult } from "../wording/describe.ts";
 
 // Trace Event Format, which ui.perfetto.dev and chrome://tracing open. Times are microseconds.
 
+// Each group of tracks is a "process" with this id. An event's `ph` is its type: M names a track, X is a span, b and e begin and
+// end an asynchronous span, i is an instant, and C is a counter.
 const clients = 1;
 const nodes = 2;
 const faults = 3;

@@ -7,6 +7,9 @@ import { type ValueColumns, valueForms } from "../operations/value-columns.ts";
 import { formatCount, formatTook, plural } from "../wording/describe.ts";
 import { nsPerPosition } from "../wording/notation.ts";
 
+// Reads the history of `check --report` into a table of operations, and decides whether the timeline can use its times. If not,
+// the axis shows positions: the order of the events in the file.
+
 /** Reads a history into a sink as its check did. */
 export type ReadInto = (sink: OperationSink & { readonly count: number }) => {
   readonly integersMax: number | null;

@@ -47,7 +47,10 @@ function fileOf(source: string): URL {
   return new URL(`../page/${source}.bundle`, import.meta.url);
 }
 
-/** The view of a run has the meaning of each of its anomalies, so that page needs only the titles of the classes. */
+/**
+ * Replaces `declared-classes.ts` with its value as JSON, which keeps the checkers out of the page's script. A run's page needs
+ * only the titles of the classes, because its data has the meaning of each of its anomalies.
+ */
 function declaredAsJson(entry: Entry): Plugin {
   const isNeeded = (key: string) => key !== "meaning" || entry !== ofRun;
   const contents = JSON.stringify({ declaredClasses }, (key, value) =>

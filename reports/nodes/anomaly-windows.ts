@@ -12,7 +12,10 @@ const anomaliesMax = 8;
 /** If contradicting operations are further apart than this, the time between them is left out. */
 const joinedNs = 10e9;
 
-/** The times of a run's anomalies, padded by two seconds, disjoint and in time order. Empty if no anomaly has a time. */
+/**
+ * The times of a run's anomalies, padded by two seconds, disjoint and in time order. A report embeds the nodes' traces and
+ * messages in full only within these windows. Empty if no anomaly has a time.
+ */
 export function anomalyWindows(
   { checks, faults = [] }: Pick<RunResult, "checks"> & Partial<Pick<RunResult, "faults">>,
   table: OperationTable,
@@ -34,7 +37,7 @@ export function anomalyWindows(
   );
 }
 
-/** Keeps only the two ends of a long range, because its middle is irrelevant. */
+/** Keeps only the first `joinedNs` of a long range. */
 function atMostJoined({ from, to }: TimeWindow): TimeWindow {
   return { from, to: Math.min(to, from + joinedNs) };
 }

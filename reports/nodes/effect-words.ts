@@ -1,6 +1,6 @@
 /** What a fault did to a node, in the forms that sentences need. */
 export type EffectWords = {
-  /** A clause with the node as its system: `was isolated`. */
+  /** A clause with the node as its subject: `was isolated`. */
   readonly clause: string;
   /** What follows `was` in the clause, if it has that verb. */
   readonly participle?: string;

@@ -4,7 +4,7 @@ import { type NodeLane, type RoleSpan, reportedSpans } from "./node-lanes.ts";
 import { compareNodes } from "./node-order.ts";
 import { hasElectorates, type ReportedRoles } from "./reported-roles.ts";
 
-/** A shard, or a role with its own leader, over time. */
+/** The timeline's lane for one electorate: a group of nodes with its own leader, such as a shard or a role. */
 export type ElectorateLane = {
   /** `shard a`, `meta`, or `cluster` for the remaining nodes. */
   readonly name: string;

@@ -6,6 +6,9 @@ import type { FaultBand, NodeEffect } from "./fault-bands.ts";
 import { traitsOf } from "./fault-traits.ts";
 import type { NodeTrace } from "./trace-scan.ts";
 
+// Works out when each fault really affected its nodes. A band is a fault's requested time range, and `touched` has its effect on
+// each node. An incarnation, or life, lasts from a node's start to its exit. A `retired` node is meant to stay down for good.
+
 /** From the first to the last line that each incarnation of a node traced, in order, by node. */
 export type Lives = Readonly<Record<string, readonly TimeWindow[]>>;
 

@@ -10,7 +10,9 @@ export type ReportedTraits = {
   readonly cutsPower?: true;
   readonly breaksDisk?: true;
   readonly erasesData?: true;
+  /** Set if its targets crash later, when they reach a step of their protocol or a crash point. */
   readonly armsAt?: string;
+  /** Set if it runs one of the system's admin commands. */
   readonly runsCommand?: true;
   readonly testsTimeouts?: true;
 };

@@ -156,7 +156,10 @@ function rolesOf(
 
 type Turn = Omit<RoleSpan, "from" | "to"> & { readonly at: number };
 
-/** A node in several electorates has one lane, in which it is a leader while it leads any of them. */
+/**
+ * An electorate is a group of nodes with its own leader, such as a shard. A node in several has one lane, in which it is a leader
+ * while it leads any of them.
+ */
 function merged(reports: readonly ReportedRole[]): readonly Turn[] {
   if (reports.every(({ electorate }) => electorate === reports[0]?.electorate)) return reports;
   const latest = new Map<string | undefined, ReportedRole>();

@@ -9,6 +9,9 @@ import type { NodeLog } from "./log-lines.ts";
 import type { Messages } from "./messages.ts";
 import type { NodeTrace, Steps } from "./trace-scan.ts";
 
+// Prepares what the nodes recorded (traces, logs and messages) for the run's page. The windows are the time ranges around the
+// anomalies. `Steps` is a value over time, in which `value[i]` holds from `at[i]`. `mono` is nanoseconds since the run began.
+
 /** The nodes' internal activity. The page loads this part after its first paint. */
 export type Inside = {
   readonly nodes: readonly InsideNode[];

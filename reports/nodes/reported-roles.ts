@@ -11,7 +11,7 @@ export type ReportedRole = {
   /** `leader`, `follower`, `unknown` if the node stopped responding, or `none` if it left the shard. */
   readonly role: string;
   readonly term: number | null;
-  /** Its `electorateName`. Absent for the cluster as a whole. */
+  /** The group of nodes with its own leader that the report is about, such as `shard a`. Absent for the cluster as a whole. */
   readonly electorate?: string;
   readonly shard?: string;
 };

@@ -2,6 +2,9 @@ import type { TraceLine } from "../result.ts";
 import { isWithin, type TimeWindow } from "./anomaly-windows.ts";
 import { behind, bytesOf, numberAt, parseJsonLine, type TakeLine } from "./byte-lines.ts";
 
+// A trace has the protocol events that a node recorded. `mono` is a line's time in nanoseconds since the run began. The windows
+// are the time ranges around the anomalies, in which the scan keeps every kind of line.
+
 /** A value over time: `value[i]` holds from `at[i]` (nanoseconds, ascending) to the next one. */
 export type Steps = { readonly at: readonly number[]; readonly value: readonly number[] };
 

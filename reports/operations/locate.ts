@@ -49,6 +49,7 @@ export function locator(
   reports: ReportedRoles = new Map(),
   shards?: KeyShards,
 ): Locate {
+  // An electorate is a group of nodes with its own leader, such as a shard.
   const known = new Set([...reports.values()].flat().map(({ electorate }) => electorate));
   const unsent = unsentIn(checks);
   return (recorded) => {

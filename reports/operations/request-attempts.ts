@@ -3,6 +3,9 @@ import { parseJsonLine } from "../nodes/byte-lines.ts";
 import { eachLine } from "../nodes/file-lines.ts";
 import { fieldsOf, isRecord } from "../schema/shapes.ts";
 
+// Reads the `wire` field of history lines, which lists each attempt ("copy") of an operation's request. Reports use the attempts
+// to explain anomalies that involve retries or locks.
+
 /** One attempt of a request: its target, its times and its response. */
 export type RecordedAttempt = {
   readonly to: string;

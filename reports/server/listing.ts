@@ -20,6 +20,9 @@ import { runOutcome } from "../outcome.ts";
 import type { RunResult } from "../result.ts";
 import { isName, storeHref } from "./store-path.ts";
 
+// Builds the list of runs and campaigns on the home page of `whitewater serve`. The store is the folder that it serves. A `night`
+// is the summary of a campaign, and a `stamp` changes whenever the result files of a folder do.
+
 /** How many folder levels below the store are searched for runs and campaigns. */
 const depthMax = 3;
 

@@ -1,3 +1,5 @@
+// Validates the paths of requests to `whitewater serve`, so that none leads out of the served folder (the store).
+
 const segmentCharactersMax = 255;
 
 /**

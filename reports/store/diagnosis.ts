@@ -9,13 +9,14 @@ import type { Diagnosis } from "../wording/next-steps.ts";
 import { decidedRuns, describeRate, type Tally } from "../wording/rate.ts";
 import { launcher } from "./runs-folder.ts";
 
-// Reads what `repro` and `shrink` store next to a run.
+// Reads what `repro` and `shrink` store in a run's folder: how often the failure recurred, and the smaller test in `shrunk/`.
 
 export const rateFile = "repro.json";
 export const shrinkFile = "shrink.json";
 /** Has a folder with these files for each further finding of a run. */
 export const findingsFolder = "findings";
 
+/** The size of a test, before or after shrinking. */
 export type Size = {
   /** The number of injections. An entry that repeats counts each time. */
   readonly faults: number;

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 
-/** A run has this copy only if its history may hold a secret. */
+/** A copy of the history in which secrets are masked. A run has it only if its history may hold a secret. */
 export const maskedHistoryName = "history.masked.jsonl";
 
 /** The history that reports may show. */

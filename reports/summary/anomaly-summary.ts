@@ -31,6 +31,9 @@ import {
 } from "./blocks.ts";
 import { diffBlocks } from "./exploration-summary.ts";
 
+// The summary of one anomaly, for the terminal and for `report.md`. A `Focus` is an anomaly with its explanation. Its `operation`
+// cannot be ordered, and its `rival` contradicts that operation. `bands` are the run's faults.
+
 /** A terminal shows all operations of an anomaly that has at most this many. */
 export const operationsShownMax = 3;
 const logLinesShownMax = 8;

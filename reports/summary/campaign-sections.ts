@@ -150,6 +150,9 @@ function findingSections({ result, terminal }: Campaign, lists: FindingLists): M
   return [...sections, moreSection(found.length - shown.length, "more finding")];
 }
 
+/**
+ * Picks the run that illustrates a finding. If the run's summary is about another finding, this finding's sentence replaces it.
+ */
 function exampleOf({ name, last, runsNow }: CampaignFinding, invalid: readonly CampaignRun[]) {
   const { symptoms, sentence } = last.run;
   if (runsNow > 0 && !symptoms.some((one) => (one.further ?? one.sentence) === sentence))

@@ -24,7 +24,10 @@ export class TrafficLog {
     this.#nowNs = nowNs;
   }
 
-  /** Returns the message's id. The diagram labels the message with the body's `type`. */
+  /**
+   * Returns the message's id. The diagram labels the message with the body's `type`. `isStale` marks a service's response that
+   * does not come from the value that was written last.
+   */
   sent(
     from: string,
     to: string,

@@ -1,5 +1,7 @@
 import type { ClusterAccess } from "../result.ts";
 
+// A run on Kubernetes needs `--context`, `--allow` and `--agent-image`, so the commands that a report prints repeat them.
+
 export const agentWarning =
   "The agent injects kills, pauses, network faults and clock skew, and is root on the Kubernetes nodes.";
 

@@ -2,6 +2,9 @@ import { groupBy } from "../group-by.ts";
 import type { LongestOutage, NodeReport } from "../result.ts";
 import { firstFew, formatMoment } from "./describe.ts";
 
+// Words the periods in which a system served no writes or no reads. Service is "owed" while the system is required to serve
+// requests, by default while a majority of its nodes is up and connected.
+
 export function describeOutage(outage: LongestOutage): string {
   const { of, shard, fromNs, toNs, askedNs = toNs - fromNs, fault, unended } = outage;
   const what = shard === undefined ? of : `${of} in shard ${shard}`;

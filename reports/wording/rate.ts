@@ -1,7 +1,7 @@
 import { type Interval, wilsonInterval } from "../campaign/scorecard.ts";
 import { plural } from "./describe.ts";
 
-/** How many repeats of a failed run had each outcome. */
+/** How many repeats of a failed run showed the same failure, another failure or none, and how many were inconclusive. */
 export type Tally = Readonly<Record<"same" | "other" | "clean" | "undecided", number>>;
 
 export function decidedRuns({ same, other, clean }: Tally): number {

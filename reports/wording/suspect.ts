@@ -3,6 +3,9 @@ import { type FaultBand, formatTimes } from "../nodes/fault-bands.ts";
 import { capitalized, firstFew, formatCount, formatMoment, plural, printable } from "./describe.ts";
 import { placeName } from "./node-list.ts";
 
+// Words the suspect of an application's failed check: the place whose faults coincide with the failed calls. A place is a
+// service, or an edge (the calls from one service to another). The first `together` places are the suspect jointly.
+
 type Tally = Pick<Attribution, "suspect" | "places" | "together">;
 
 /** The edges and services that are the suspect. */

@@ -2,6 +2,8 @@ import type { ClaimLine } from "../claims/word-claims.ts";
 import type { RunResult } from "../result.ts";
 import { plural, printable } from "./describe.ts";
 
+// A check can report calls that it could not examine, in `stats.unchecked`. Reports show their number next to the verdict.
+
 type Checked = Partial<Pick<RunResult, "checks">>;
 type Unchecked = { readonly count: number; readonly reason: string };
 

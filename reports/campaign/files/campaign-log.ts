@@ -26,6 +26,7 @@ export type RememberedCampaign = {
   readonly folder: string;
   /** The folder's `folderStamp` when it was read. */
   readonly stamp: string;
+  /** The campaign's summary. */
   readonly night: Omit<CampaignSummary, "base">;
 };
 

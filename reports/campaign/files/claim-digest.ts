@@ -14,7 +14,7 @@ export type Reached = {
 /** `reason` says why the claim was not tested. For an excluded claim, it is the setting. */
 type Words = { readonly text: string; readonly reason?: string };
 
-/** The claims of a campaign's run. */
+/** The compact form in which `campaign.json` stores a run's claims: what it should have shown, such as a failover. */
 export type ClaimDigest = {
   readonly ids: Readonly<Partial<Record<Standing, readonly string[]>>>;
   /** By id. See `withoutRepeatedWords`. */

@@ -103,6 +103,10 @@ export function digestOf(of: {
   };
 }
 
+/**
+ * A symptom is one kind of anomaly that one check found. Finding names are derived from them, so a change here can rename
+ * findings in users' baselines.
+ */
 export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
   const leading = namingCheck(checks);
   const ordered = checks.filter((check) => check !== leading);

@@ -78,6 +78,7 @@ function olderClaims(run: CampaignRun): ClaimDigest | undefined {
   return all.length === 0 ? undefined : digestOfEntries(all);
 }
 
+/** A digest is the summary of a run that a campaign stores, so that its report need not read the run's folder. */
 function parseDigest(value: unknown): RunDigest | null {
   if (!isRecord(value)) return null;
   const { signatures, symptoms = signatures, assertions, events, access, ...digest } = value;

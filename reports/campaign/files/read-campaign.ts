@@ -14,6 +14,9 @@ import { readJson } from "./read-plain-file.ts";
 import { readStatusFile } from "./read-status-file.ts";
 import { readRunLog } from "./run-log.ts";
 
+// Reads a campaign's folder. The run log (`progress.jsonl`) has one line for each finished run, and the header (`header.json`)
+// has the campaign without its runs. A `night` is the summary of one campaign.
+
 /** Enough for about fifty thousand runs. */
 const bytesMax = 256 * 2 ** 20;
 

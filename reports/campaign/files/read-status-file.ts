@@ -19,6 +19,8 @@ export async function readLastStatus(folder: string): Promise<CampaignStatus | n
   return isStatus(now) ? now : null;
 }
 
+// A running process rewrites the file every 5 s. On another host, only the file's age shows whether that process is alive. On
+// this host, the PID decides, and the long limit guards against a PID that was reused.
 const silentMsMax = 3_600_000;
 const foreignSilentMsMax = 120_000;
 

@@ -33,7 +33,8 @@ export function findingSteps(
   const runDir = shrunk ?? pathOf(folder, base, run.runDir);
   const isMinimal = finding.shrink?.shrunk?.isMinimal === true;
   const isTrial = run.symptoms.some(isOfTrials);
-  // The commands would take the exploration's first finding.
+  // A further finding is one that its run found in addition to its main one. For an exploration, the commands would take the
+  // first finding instead.
   const isFurther = run.symptoms[0]?.further !== undefined || finding.runs === 0;
   if (isTrial && isFurther) return [];
   // A bug report describes a run's worst finding, which is the one without a sentence of its own.

@@ -7,6 +7,10 @@ import { wilsonInterval } from "../scorecard.ts";
 import { chanceOfAbsence } from "./chance-of-absence.ts";
 import { findingId, leadingSymptom, mayBe, namesById } from "./name-finding.ts";
 
+// Tracks each finding across campaigns, and decides whether it is new, a regression, more frequent or gone. A `night` is one
+// campaign. Its `sightings` are groups of invalid runs with the same cell and symptoms. The runs of one cell differ only in their
+// seed.
+
 /** One defect across all campaigns with the same name. */
 export type Finding = {
   readonly name: string;

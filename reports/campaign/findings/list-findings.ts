@@ -25,6 +25,8 @@ export function listFindings(
   const isNew = ({ name, state, nights }: CampaignFinding): boolean =>
     state === "back" || (nights === 1 && !isKnown(name, { ...result.notes, ...result.baseline }));
   const newMain = all.filter((finding) => finding.runsNow > 0 && isNew(finding));
+  // A finding that was never the main one of a run (`runs` is 0) is listed only if it needs its own entry in a baseline, and if
+  // no new finding already lists it as a secondary one (`beside`).
   const standsAlone = ({ name, last: { run } }: CampaignFinding): boolean =>
     namesIn(run.cell, independentSymptoms(run.symptoms)).some((own) => mayBe(own, name)) &&
     !newMain.some(({ beside }) => name in beside);

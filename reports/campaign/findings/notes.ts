@@ -3,6 +3,9 @@ import { cellName, findingsIn, namesIn } from "../cells.ts";
 import type { Finding } from "./findings-over.ts";
 import { covers, findingId, formerName, independentSymptoms } from "./name-finding.ts";
 
+// Applies users' notes to findings. Notes map a finding's name to free text, such as `known, ticket 123`. A baseline has the same
+// form, and the findings that it marks as known do not fail a campaign.
+
 export type NotedFinding = Finding & {
   /** Null if the finding has no note. */
   readonly note: string | null;
@@ -24,6 +27,7 @@ export function isKnown(name: string | undefined, notes: Notes = {}): boolean {
   return knownNames(notes).some((noted) => covers(noted, name) || covers(noted, formerName(name)));
 }
 
+/** Whether the notes cover the run's main finding and every other finding that needs its own entry. */
 export function isKnownRun(run: CampaignRun, notes?: Notes): boolean {
   const own = independentSymptoms(run.digest?.symptoms ?? []);
   return [findingsIn(run)[0], ...namesIn(cellName(run), own)].every((name) => isKnown(name, notes));

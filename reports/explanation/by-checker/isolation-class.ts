@@ -1,6 +1,8 @@
 import type { IsolationAnomaly } from "porcupine-ts";
 import type { AnomalyClass } from "../anomaly-classes.ts";
 
+// Maps the transaction checker's names for anomalies, such as `G1c`, to the classes by which reports title them.
+
 const classByName: { readonly [name in IsolationAnomaly["name"]]?: AnomalyClass } = {
   "garbage-read": "phantom",
   "future-read": "phantom",

@@ -2,6 +2,8 @@ import type { Anomaly } from "porcupine-ts";
 import { printable } from "../../wording/describe.ts";
 import type { Comparison } from "../core/comparison.ts";
 
+// A lookup is the read request in an operation's `eventually`, which checks what the operation did to an application.
+
 /** The wrong value of a lookup, next to the part of `expect` that was false. Null for other anomalies. */
 export function lookupComparison({ detail, expected = "" }: Anomaly): Comparison | null {
   if (detail?.kind !== "lookup") return null;

@@ -3,6 +3,9 @@ import { groupBy } from "../../group-by.ts";
 import { printable } from "../../wording/describe.ts";
 import { type ResultView, type ShownStatus, shownStatus, statusWords } from "./trial-view.ts";
 
+// Builds the matrix of pairs in the report of `whitewater explore`. A pair is two actors (requests or background jobs) that ran
+// at the same time. The same two actors can be paired in several scenarios.
+
 type Pair = ExplorationStats["pairs"][number];
 
 /** All pairs of two actors, including their scenarios. `finding` is the number of the worst one. */

@@ -1,6 +1,9 @@
 import { asSentence, plural, printable, truncated } from "../../wording/describe.ts";
 import type { TrialDetail } from "./trial-view.ts";
 
+// Describes a finding of `whitewater explore`. A trial is one experiment with a race or a fault. A control sends the same
+// requests without either, and so shows the correct result. The culprit is the call that the user should change.
+
 /** `remark` has the call's part in the race, and what Whitewater did to it. `code` has the lines that make it. */
 type ShownCall = {
   readonly who: string;

@@ -7,10 +7,13 @@ import { shellWord } from "../../wording/pasteable.ts";
 import { classNamed } from "../anomaly-classes.ts";
 import { withoutResponse } from "../older-results.ts";
 
+// Words the results of `whitewater explore`. Each of its trials is one experiment: it races a pair of requests, injects a fault
+// at a call, or interrupts the start of a service. The check `starts` covers the last kind, and `trials` covers the others.
+
 type TrialResult = NonNullable<ExplorationStats["results"]>[number];
 export type TrialDetail = Extract<Anomaly["detail"], { readonly kind: "trial" }>;
 
-/** The worst comes first. In the text of an exploration, "held" is only for a hold. */
+/** The worst comes first. The status `held` is shown as "passed", because in an exploration to "hold" means to pause a call. */
 export const statusWords = {
   broken: "broken",
   undecided: "undecided",

@@ -19,6 +19,9 @@ import { detailOf } from "../older-results.ts";
 import { valueWritten } from "../values/value-written.ts";
 import { knownOf } from "../values/versions.ts";
 
+// Builds the "Expected" and "Observed" boxes of an anomaly. The culprit is the operation that cannot be ordered, and the rival is
+// the one that contradicts it most directly. A `mistake` is what the client of a lock got wrong.
+
 /** A piece of a result. `isDifferent` means that the other side lacks it at that position. */
 export type Piece = { readonly text: string; readonly isDifferent: boolean };
 

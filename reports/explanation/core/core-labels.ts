@@ -10,6 +10,9 @@ import {
 } from "../../wording/describe.ts";
 import { type AnomalyAnalysis, endOf, isBefore, type LockMistake } from "../anomaly-analysis.ts";
 
+// Labels the operations in the drawing of an anomaly. The culprit cannot be ordered, the rival contradicts it most directly, and
+// the source wrote the value that was read. `copies` are the attempts of a retried request.
+
 type Part = "culprit" | "related" | "context";
 
 /** A short label for an operation's part in an anomaly. */

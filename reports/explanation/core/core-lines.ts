@@ -4,6 +4,8 @@ import { isRedirect, type RecordedAttempt } from "../../operations/request-attem
 import { formatMoment } from "../../wording/describe.ts";
 import type { Holding } from "../locks/lock-holding.ts";
 
+// The detail lines of one operation in the drawing of an anomaly. A "copy" is one attempt of the operation's request.
+
 /** A line of text below an operation's bar, with its marks on the time axis. */
 export type CoreLine = {
   readonly text: string;

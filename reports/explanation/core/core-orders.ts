@@ -4,6 +4,9 @@ import { asVersioned, formatCount, formatValue, isRead } from "../../wording/des
 import { isBefore, isOverBefore, seenBy } from "../anomaly-analysis.ts";
 import { partsOfReason, stateInWords } from "../model-texts.ts";
 
+// Shows why an anomaly has no valid linearization. Its core is a small set of operations that contradict each other. The checker
+// reports where each order of them fails (a dead end), and the report lists those orders as "struck".
+
 /** One possible order of the core, and the point at which it fails. */
 type StruckOrder = {
   /** The letters of the operations in this order. The last operation is impossible. */

@@ -12,6 +12,9 @@ import {
   who,
 } from "../anomaly-analysis.ts";
 
+// One clause for each pattern of lock violation that the checker diagnoses. The culprit is the operation that cannot be ordered,
+// and the rival contradicts it, such as the earlier grant of the same lock. A token is a fencing token.
+
 function lockOf({ key }: PairedOperation): string {
   return formatKey(key ?? "the lock");
 }

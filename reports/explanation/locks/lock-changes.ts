@@ -3,6 +3,9 @@ import type { Attempts, LockCopy, LockRequest } from "../../operations/request-a
 import type { Lookup } from "../anomaly-analysis.ts";
 import { attemptsOf } from "../values/resends.ts";
 
+// Clients build a lock from gets and conditional puts on a versioned key, whose value is the holder's id. This file derives from
+// those requests (`copies`) who really held the lock, whatever the clients reported.
+
 /** A version of a lock's key, and the put that created it. */
 export type LockChange = {
   readonly version: number;

@@ -19,6 +19,9 @@ import {
   requestsOf,
 } from "./lock-changes.ts";
 
+// Clients build a lock from gets and conditional puts on a versioned key. A `copy` is one such request, and `changes` says which
+// put created each version. They can prove that a client, and not the store, broke the lock.
+
 /** The mistaken client, the real holder of the lock, and who was granted or refused the lock afterwards. */
 type Mistaken = Pick<AnomalyAnalysis, "text" | "culprit" | "rival" | "source"> & {
   readonly mistake: LockMistake;

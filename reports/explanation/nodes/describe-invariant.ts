@@ -9,6 +9,9 @@ import { likely, type Rule } from "../raft/rules.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
 import { duringBand, faultNear, heldEffects, type NearFault } from "./nearest-fault.ts";
 
+// Builds the sentence for an anomaly inside a node: an invariant violation, a crash, a logged error or a failed restart. Each
+// names the fault (`band`) that best explains it. The fault's `effect` is null if it did not affect the node in question.
+
 /** Invariants that a node violates by losing state across a restart. */
 const restartPromises: ReadonlySet<string> = new Set(["durability", "term-monotone"]);
 

@@ -8,8 +8,10 @@ import { type AnomalyAnalysis, endOf } from "../anomaly-analysis.ts";
 import type { RunFacts } from "../run-facts.ts";
 import { faultNear, type NearFault } from "./nearest-fault.ts";
 
-// With several leaders, only the faults and failovers of an anomaly's own shard can explain it.
+// With several leaders, only the faults and failovers of an anomaly's own shard can explain it. An electorate is a group of nodes
+// with its own leader, such as a shard. `claimants` are nodes that all claimed to lead and named no shard.
 
+/** The operation that cannot be ordered (the culprit) and the one that contradicts it (the rival), by their end times. */
 function pairOf({ class: kind, culprit, rival }: AnomalyAnalysis): PairedOperation[] {
   // The operations around a stall are arbitrary.
   const pair = kind === "stuck" ? [] : [rival, culprit].filter((one) => one !== null);

@@ -21,6 +21,9 @@ import { deposalOf, ruleOfStuck } from "../raft/stuck-rule.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
 import { absences } from "./absences.ts";
 
+// Explains a liveness failure. The culprit is the first request that waited for the stalled cluster, and the rival is the last
+// success before the stall. `bands` are the faults, and `inside` is an invariant violation in the nodes' traces.
+
 /** Explains a cluster that did not recover: when it stalled, and the first operation that waited for it. */
 export function explainStuck({ anomaly, culprit, lookup }: Case): Explanation | null {
   if (anomaly.kind !== "stuck" || anomaly.observed === undefined) return null;

@@ -3,6 +3,9 @@ import { type FaultBand, heldDuring, type NodeEffect } from "../../nodes/fault-b
 import { traitsOf } from "../../nodes/fault-traits.ts";
 import { formatMoment } from "../../wording/describe.ts";
 
+// Picks the fault that an anomaly's explanation names. A band is one fault with its time range, and `touched` has its effect on
+// each node.
+
 /** A fault that ended up to this long ago may still explain a response, since a resumed leader serves stale state. */
 const afterNs = 2e9;
 

@@ -117,6 +117,7 @@ export function gapClause(missing: readonly string[], node: string | null): stri
     : `${missing.join(" or ")} may have led a later term, but ${traces} missing`;
 }
 
+/** For this long after its election, a leader is described as new. */
 const freshNs = 2e9;
 
 /** `was a deposed leader (term 4, n3 led term 5 since 11.2 s)`, which follows the node's name. */

@@ -3,6 +3,8 @@ import { pairOperations } from "porcupine-ts/internal";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { truncated } from "../../wording/describe.ts";
 
+// Computes the linearization that a report shows for one key. It is only for display, and does not affect the run's verdict.
+
 /** The step limit of each search. */
 const stepsMax = 200_000;
 /** Length limits for an order's intermediate states and for its final state. */

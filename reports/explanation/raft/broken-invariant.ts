@@ -6,6 +6,9 @@ import { endOf } from "../anomaly-analysis.ts";
 import { detailOf, inPastTense } from "../older-results.ts";
 import { contextRecords, recordOf, type TraceRecord } from "./context-records.ts";
 
+// Words the invariant violations that a check found in the nodes' traces. "Inside" means inside the nodes, as opposed to what
+// clients saw. The checker calls an invariant a `promise`.
+
 /** An anomaly with the trace record that violated the invariant, if the check kept it. */
 export type InvariantViolation = Anomaly & {
   readonly brokenBy?: TraceRecord;

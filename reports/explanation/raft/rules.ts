@@ -7,6 +7,10 @@ import { attemptsClause, attemptsOf } from "../values/resends.ts";
 import { areApart, versionKnown } from "../values/versions.ts";
 import { type InvariantViolation, proofClause, ruleOfInvariant } from "./broken-invariant.ts";
 
+// Names the rule that an anomaly violates, for the report's "Violated rule" line. The culprit is the operation that cannot be
+// ordered, and the rival contradicts it. `inside` is an invariant violation in the traces, `raftHeld` means that the traces
+// satisfy the Raft invariants, and `copies` are the attempts of retried requests.
+
 /** The rule that the facts point to. */
 export type Rule = {
   /** `proven`: the nodes' traces show the violation. Otherwise the facts only suggest it. */
@@ -16,6 +20,7 @@ export type Rule = {
   readonly because: string;
 };
 
+/** For this long after its election, a leader counts as new. */
 const freshNs = 2e9;
 
 /** What is known about the nodes' internals. */

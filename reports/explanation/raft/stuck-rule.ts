@@ -8,6 +8,9 @@ import type { Traces } from "../nodes/serving-role.ts";
 import { detailOf } from "../older-results.ts";
 import { likely, type Rule } from "./rules.ts";
 
+// Names the Raft rule behind a liveness failure. `due` is the period in which the cluster had to serve requests and did not.
+// `core` lists the nodes that could all hear the leader, and `bands` are the faults.
+
 /** This many occurrences are not a coincidence. */
 const oftenMin = 3;
 /** A fault's effects can last this long after it is healed. */

@@ -15,6 +15,10 @@ import {
 import { asAcknowledged } from "./resends.ts";
 import { areApart, knownOf, valueKnown, versionKnown, versionMade } from "./versions.ts";
 
+// Words the anomalies in which a versioned store accepted a conditional put that it should have rejected. The culprit is the
+// operation that cannot be ordered, and the rival contradicts it. `versionKnown` is the version that a put should create, and
+// `versionMade` is the one that it really created. Two operations `areApart` if different nodes of one shard served them.
+
 export function twoPuts(one: Diagnosed, rival: PairedOperation): Said {
   const { culprit } = one;
   if (!areApart(rival, culprit))

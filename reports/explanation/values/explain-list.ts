@@ -16,6 +16,9 @@ import {
 } from "../anomaly-analysis.ts";
 import { areApart } from "./versions.ts";
 
+// Words the anomalies of lists and sets. The culprit is the read that cannot be ordered, and the rival is the write or read that
+// contradicts it. Two operations `areApart` if different nodes of one shard served them.
+
 function listOf({ output }: PairedOperation): readonly unknown[] {
   return Array.isArray(output) ? output : [];
 }

@@ -20,6 +20,9 @@ import { acceptedClaim, acceptedTwice, staleWrite } from "./accepted-puts.ts";
 import { attemptsOf } from "./resends.ts";
 import { areApart, isSame, knownOf, valueKnown, versionKnown } from "./versions.ts";
 
+// Words the anomalies of a versioned store. The culprit is the operation that cannot be ordered, the rival contradicts it, and
+// the source wrote the value that was read. `versionKnown` is the version that an operation read or created, or -1.
+
 export function twoValues(one: Diagnosed, rival: PairedOperation): Said {
   const { culprit, source } = one;
   const version = versionKnown(culprit);

@@ -4,6 +4,8 @@ import { formatMoment } from "../../wording/describe.ts";
 import { type AnomalyAnalysis, endOf } from "../anomaly-analysis.ts";
 import { duringBand, type NearFault } from "../nodes/nearest-fault.ts";
 
+// An `order` is the fault that runs one of the system's admin commands. The culprit is the read, and the rival is the lost write.
+
 /** The last admin command, such as a promotion, between a write and the read that lacks it. */
 export function lostAtOrder(
   { class: kind, culprit, rival }: AnomalyAnalysis,

@@ -10,6 +10,9 @@ import type { RunFacts } from "../run-facts.ts";
 import { mayLoseState } from "./lost-at-kill.ts";
 import { isSame } from "./versions.ts";
 
+// Decides whether a power loss explains an anomaly. The culprit and the rival are the two operations that contradict each other.
+// A band is one fault with its time range.
+
 /** A power loss between a response and a later one that contradicts it. */
 export type PowerLossCause = NearFault & {
   /** `after the power loss of n1 at 4.0 s`. Absent if an earlier fault may have lost the data too. */

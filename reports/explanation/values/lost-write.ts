@@ -15,6 +15,9 @@ import { lostWritesIn } from "../totals.ts";
 import { isRollback } from "./rollback.ts";
 import { isSame, valueKnown } from "./versions.ts";
 
+// Decides whether an anomaly is a lost write or only a stale read. The culprit is the operation that cannot be ordered, and the
+// rival is the one that contradicts it. `storedAs` is the class by which results and baselines know the anomaly, if it differs.
+
 /** After leading for this long, a leader is assumed to know the current state. */
 const settledNs = 2e9;
 

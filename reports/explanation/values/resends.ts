@@ -7,6 +7,9 @@ import {
 import { formatMoment, isRead, plural } from "../../wording/describe.ts";
 import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
 
+// Explains anomalies that involve retries. A "copy" is one attempt of a request. The culprit is the operation that cannot be
+// ordered, and the rival contradicts it. For a duplicate, the rival is the write that took effect twice.
+
 const copiesMax = 3;
 
 /** The attempts of an operation's request, or an empty list if it was sent once. */

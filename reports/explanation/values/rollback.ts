@@ -17,7 +17,7 @@ type Facts = Pick<RunFacts, "lookup" | "bands" | "nodes"> & {
 };
 type Pair = { readonly earlier: PairedOperation; readonly later: PairedOperation };
 
-/** Fewer reads may be ordinary replication lag. */
+/** Fewer reads may be ordinary replication lag, and so may an old value that lasts for less than `lagNsMax`. */
 const readsMin = 2;
 
 /** Whether an apparent stale read or split brain is a loss of writes. False if the history does not show it. */
@@ -75,6 +75,7 @@ function differ(one: PairedOperation, other: PairedOperation): boolean {
   );
 }
 
+/** Whether the key returned to the old value that `later` saw, and the newer value of `earlier` was never seen again. */
 function isBackForGood(pair: Pair, onKey: Operations, facts: Facts): boolean {
   const { earlier, later } = pair;
   const served = onKey.filter(isServed);

@@ -13,6 +13,9 @@ import {
 import { valueWritten } from "./value-written.ts";
 import { isSame } from "./versions.ts";
 
+// Detects a write that the history records as failed ("refused") although it took effect, as when a client takes a timeout for a
+// rejection. The culprit is the operation that cannot be ordered, such as the read of that write's value.
+
 /** Errors from stores and clients after which a write may have taken effect. An unsent write never does. */
 const ambiguous =
   /^(?!not sent|no connection|connection to server ).*(\b40003\b|\b504\b|leadership lost|time(d )?-?out|ambiguous|unknown|after_append|write ?concern)/is;

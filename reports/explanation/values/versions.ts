@@ -4,7 +4,7 @@ import { asVersioned, formatValue, isRead } from "../../wording/describe.ts";
 import { type Case, endOf, fromNode, momentOf, who } from "../anomaly-analysis.ts";
 import { attemptsOf } from "./resends.ts";
 
-/** The version that certainly existed when the operation returned, because it read or created that version. */
+/** The version that certainly existed when the operation returned, because it read or created that version. -1 if unknown. */
 export function versionKnown(operation: PairedOperation): number {
   if (operation.outcome !== "ok") return -1;
   if (isRead(operation)) return asVersioned(operation.output)?.version ?? -1;
