@@ -1,3 +1,5 @@
+// With `assertions: true`, a run collects and checks the assertions that the user's code makes with the Antithesis SDKs.
+
 /** Names the file to which the Antithesis SDKs write when they run outside that platform. */
 export const assertionVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 

@@ -8,7 +8,7 @@ import type { Completion } from "./system.ts";
 /** How a bug is detected: a violated Raft invariant, a history anomaly, a missed time limit, or a node exit. */
 export type FindingKind = "invariant" | "anomaly" | "liveness" | "exit";
 
-/** A scripted schedule that exposes one bug in virtual time, and that the correct build passes. */
+/** A reproduction: a script that exposes one planted bug in the simulator, and that the correct build passes. */
 export type BugRepro = {
   /** The kind of finding that the repro must produce. It may also produce others. */
   readonly shows: FindingKind;
@@ -33,7 +33,7 @@ export type Call = {
   completion: Completion | null;
 };
 
-/** A frame's fields, with its sender and receiver. */
+/** A frame is a message between two nodes. These are its fields, with its sender and receiver. */
 export type SentFrame = {
   readonly from: NodeName;
   readonly to: NodeName;

@@ -17,7 +17,7 @@ export function edgeName({ caller, callee }: Edge): string {
   return `${caller} → ${callee}`;
 }
 
-/** What happens to the TCP connections of an edge. A trap sits at the receiver, so it also catches connections that are open. */
+/** A trap is a fault on the TCP connections of an edge. It sits at the receiver, so it also catches connections that are open. */
 export type Trap = {
   readonly side: "requests" | "responses";
   /** `reset` discards a message and resets its connection. For requests, it also refuses new connections. */
@@ -26,7 +26,7 @@ export type Trap = {
   readonly passMax: number;
 };
 
-/** The error with which a stand-in responds to the requests of an edge. */
+/** The error with which a stand-in (a fake outside service) responds to the requests of an edge. */
 export type Failure = {
   readonly side: "requests";
   readonly status: number;

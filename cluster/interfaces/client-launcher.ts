@@ -1,10 +1,12 @@
+// Starts the user's client program, on this machine or in a container.
+
 /** Receives what a client program does. No method is called before the launch has returned. */
 type ProgramListener = {
   onStdout(text: string): void;
   onStderr(text: string): void;
   /** The program accepts no more input. Some of its output may still arrive. */
   onExit(): void;
-  /** Called last. `how` describes the exit and completes a sentence whose system is the program. */
+  /** Called last. `how` describes the exit and completes a sentence whose subject is the program. */
   onEnd(how: string, exitCode?: number | null): void;
 };
 

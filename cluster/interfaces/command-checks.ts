@@ -1,3 +1,5 @@
+// Checks that run a command in an application's containers. `drained` shows that its background work has finished.
+
 /** A command that must print `expect` in each of its nodes. */
 export type CommandCheck = {
   readonly name: string;

@@ -1,3 +1,4 @@
+// What a driver needs in order to run the nodes of a system file. `ContainerPlan` is the whole description.
 import type { ImageBuild } from "./image-build.ts";
 import type { NodeName } from "./node-env.ts";
 

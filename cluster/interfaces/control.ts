@@ -83,7 +83,7 @@ export type MachineCheck = Pick<BootOptions, "signal" | "onProgress"> & {
 /** Called exactly once. */
 export type Done = (error: Error | null) => void;
 
-/** Frames that `from` sends to `to`: one direction. */
+/** The frames (messages between nodes) that `from` sends to `to`: one direction. */
 export type Link = { readonly from: NodeName; readonly to: NodeName };
 
 /** Identity of a link, for sets and maps. */
@@ -153,7 +153,7 @@ export type Exec = (
  * and its settings persist across kill and start (a cut node that restarts is still cut).
  */
 export type Control = {
-  /** Without the spares, which the methods accept too. */
+  /** Without the spares, which are the nodes that start outside the cluster. The methods accept those too. */
   readonly nodes: readonly NodeName[];
   readonly capabilities: ReadonlySet<Capability>;
   /** Sends SIGKILL. Completes when the process has exited. */
@@ -193,7 +193,7 @@ export type Control = {
   readonly delayRequests?: (node: NodeName, delay: RequestDelay | null, done: Done) => void;
   /** Present with `repeat-frames`. Keeps old frames from now on, instead of from the first shape that repeats them. */
   readonly keepFrames?: () => void;
-  /** Replaces the whole shape of these links, so the caller must compose faults. Null heals the links. */
+  /** A shape is all the faults of a link, such as loss. This replaces it, so the caller must compose faults. Null heals. */
   shapeLinks(links: readonly Link[], shape: LinkShape | null, done: Done): void;
   /** Resets the connections of these links once. Frames in flight are lost. */
   resetLinks(links: readonly Link[], done: Done): void;

@@ -1,6 +1,6 @@
 /** The counters of a node that no fault has affected. */
 export const noCounters = {
-  /** Frames that this node sent over a link whose shape may drop or duplicate them, and what happened to them. */
+  /** Frames (messages to peers) that this node sent while a fault could drop or duplicate them, and what happened to them. */
   framesRisked: 0,
   framesLost: 0,
   framesDuplicated: 0,
@@ -14,7 +14,7 @@ export const noCounters = {
   /** Connections from this node that were broken, and frames that were lost with them. */
   linksReset: 0,
   framesReset: 0,
-  /** Operations while the node's disk had a shape: records read, and appends and replacements requested. */
+  /** Operations while the node's disk had a fault: records read, and appends and replacements requested. */
   recordsReadShaped: 0,
   writesShaped: 0,
   writesSlowed: 0,
@@ -36,7 +36,8 @@ export const noCounters = {
 
 /**
  * The effects of a driver's faults on one node since boot. Only injected faults count, not background network or disk errors.
- * A pair `met` and `hit` distinguishes "no traffic" from "no effect". Counters never decrease.
+ * Counting both what a fault could affect (`met`) and what it did affect (`hit`) tells "no traffic" from "no effect".
+ * Counters never decrease.
  */
 export type Counters = Readonly<MutableCounters>;
 

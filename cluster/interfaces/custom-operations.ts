@@ -1,3 +1,5 @@
+// The compiled form of a system file's own operations. A call is one execution of such an operation. A lookup is the read in its
+// `eventually`, which checks what the call did to its object. A journey is a list of operations that one client runs in order.
 import type { Mismatch, Op } from "porcupine-ts";
 import type { LookupRule } from "porcupine-ts/internal";
 import type { CommandCheck } from "./command-checks.ts";

@@ -1,4 +1,4 @@
-/** The faults of a disk. Probabilities are in thousandths, per operation. */
+/** The faults that a driver applies to a node's disk until the heal. Probabilities are in thousandths, per operation. */
 export type DiskShape = {
   /** Added to every fsync. */
   readonly slowMs: number;
@@ -9,7 +9,7 @@ export type DiskShape = {
   readonly writeErrorPermille: number;
   /** The device's cache flush fails, so an fsync returns EIO. */
   readonly flushErrorPermille: number;
-  /** If not 0, only the n-th write or flush from now fails, instead of a random share of them. */
+  /** With 3, only the third operation whose `...ErrorPermille` is above 0 fails. With 0, chance decides. Not in the simulator. */
   readonly errorAt: number;
   /** The write is acknowledged as durable but never written. */
   readonly lostWritePermille: number;
@@ -33,7 +33,10 @@ export const plainDisk: DiskShape = {
   rotPermille: 0,
 };
 
-/** Which writes survive a power loss if no fsync has confirmed them. Writes are ordered oldest first. */
+/**
+ * Which writes survive a power loss if no fsync has confirmed them. `prefix` keeps the oldest, up to a random point.
+ * On a real disk, `torn` keeps a random half of their sectors. In the simulator, it keeps a prefix and damages the next record.
+ */
 export type Unsynced = "all" | "none" | "prefix" | "torn";
 
 /** A change to the files in the data directory of a stopped node. */
@@ -48,7 +51,10 @@ export type FileDamage = {
   readonly pattern: string;
   /** Chooses the file and the offset. */
   readonly seed: number;
-  /** With `flip`: the bit is in the first half of a file's data, and this far from its end. All such data is equally likely. */
+  /**
+   * Keeps `flip` away from the last record, which a correct store may discard as torn. The bit is then in the first half of a
+   * file's nonzero blocks, and at least this many bytes of them follow it. If no file has such a place, nothing is flipped.
+   */
   readonly marginBytes?: number | undefined;
 };
 

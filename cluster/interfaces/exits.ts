@@ -108,7 +108,7 @@ export function hitBug({ report, isPanic }: Exit): boolean {
   return isPanic === true || /panic|assertion|signal/.test(report?.kind ?? "");
 }
 
-/** The crash of a process that Whitewater was stopping or killing, or null. It never has Whitewater's own signal. */
+/** The exit of a process that Whitewater was stopping or killing, if it had also crashed. Whitewater's own signal is removed. */
 export function crashDespite(end: "stop" | "kill", exit: ProcessExit): ProcessExit | null {
   if (!hitBug(exit)) return null;
   // Only a native trace shows that a crash had begun. Other runtimes also print the traces of errors that they survive.

@@ -1,3 +1,6 @@
+// `whitewater explore` tests races and failed calls in small experiments, called trials. A pair is two requests that it runs at
+// the same time, and a forced order is a race in which it pauses one call. A snapshot is the responses to all reads after a
+// trial. Trials are sorted into tiers, and the first tier has the most promising ones.
 import type { CommandCheck } from "./command-checks.ts";
 import type { EffectRoute } from "./stand-ins.ts";
 
@@ -14,6 +17,7 @@ export type SnapshotRead = {
   /** The name of the user who sends it, if that is not the trial's own. */
   readonly as?: string;
   readonly isPaged?: boolean;
+  /** The key `required`: whether an entry that is missing from this list after a fault is a finding. */
   readonly isRequired?: boolean | undefined;
 };
 

@@ -1,3 +1,4 @@
+// Lets a fault crash a node just before or after one of its file operations, such as an fsync of its log.
 import type { NodeName } from "./node-env.ts";
 
 /** `fd` and `name` are the positions of the arguments that identify the file. `x64` and `arm64` are the call's numbers. */

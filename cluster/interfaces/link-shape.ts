@@ -1,4 +1,4 @@
-/** The faults of a link. Probabilities are in thousandths. Delays are added to the normal latency. */
+/** The faults on the frames (messages) from one node to another. Probabilities are in thousandths. Delays add to the latency. */
 export type LinkShape = {
   readonly lossPermille: number;
   readonly duplicatePermille: number;
@@ -11,11 +11,11 @@ export type LinkShape = {
   readonly isClogged: boolean;
   /** Held frames arrive in order within this time, with their original spacing scaled to fit. 0 means all at once. */
   readonly drainMs: number;
-  /** The average time between two deliveries of old frames. 0 means none. */
+  /** The simulator saves some frames to deliver them again later. This is the average time between two repeats. 0 means none. */
   readonly repeatEveryMs?: number;
   /** The probability, for each type of frame, that an old one follows a restart or role change of the receiver. */
   readonly onChangePermille?: number;
-  /** The probability that a frame which is kept for later is not delivered now. */
+  /** The probability that the original of a saved frame is dropped, with all frames of its type for up to 1 s. */
   readonly withholdPermille?: number;
   /** A setting that only one fault uses. That fault's file documents it. */
   readonly [setting: string]: number | boolean | undefined;

@@ -20,7 +20,7 @@ export type InheritedAddress = {
   readonly otherDatabase: Address | null;
 };
 
-/** A stand-in that Whitewater's own process serves. */
+/** A stand-in (a fake outside service) that Whitewater's own process serves. Its ledger counts the effects of its requests. */
 type LocalStandIn = { readonly serve: RequestListener; ledger(): Ledger };
 
 /** An application whose own services are processes on this machine. Each service has one node, with the same name. */

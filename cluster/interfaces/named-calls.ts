@@ -1,4 +1,5 @@
-// A proxy next to each caller reads the calls between services, and can fail one of them.
+// A proxy next to each caller reads the calls between services, and can fail or hold (pause) one of them for `explore`.
+// An `Aim` says which call gets which fault. An edge is the calls from one service to another, and a trial is one experiment.
 import type { FailureKind } from "porcupine-ts/internal";
 import type { Edge } from "./calls.ts";
 import type { NodeName } from "./node-env.ts";
@@ -21,7 +22,7 @@ export const callFaults = [
 ] as const;
 export type CallFault = (typeof callFaults)[number];
 
-/** The number in each unique value of a trial. It is the only part of a parameter that leaves the proxy. */
+/** A mark is the number in a trial's unique value, such as 7310001. It is the only part of a parameter that leaves the proxy. */
 export const markPattern: RegExp = /73\d{5}(?!\d)/g;
 
 /** What a call does, and to which data. */
@@ -72,6 +73,7 @@ export function labelOf({ name }: Pick<NamedCall, "name">): string {
   return name.replace(/ [\da-f]{4}$/, "");
 }
 
+/** Whether the fault can apply to this call. An injected error must be one that the callee could really return. */
 export function canHit(fault: CallFault, { error }: NamedCall): boolean {
   if (fault === "conflict") return error === "conflict";
   return error === "unavailable" || (fault !== "unavailable" && fault !== "error-after");

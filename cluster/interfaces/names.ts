@@ -1,3 +1,4 @@
+// Types for the faults `dns`, which fails a node's DNS lookups, and `new-address`, which changes its IP address.
 import type { NodeName } from "./node-env.ts";
 
 export const lookupFailures = ["nxdomain", "timeout"] as const;

@@ -1,7 +1,8 @@
 /**
  * The ports (I/O interfaces) used by everything inside a run: nodes, clerks, the interpreter, the nemesis and the recorder.
  * They use callbacks instead of promises because the simulator must control the order of events. A port belongs to one
- * incarnation of a node: after a kill, the old incarnation's callbacks never fire.
+ * incarnation of a node, which lasts from a start to the next exit: after a kill, its callbacks never fire.
+ * A clerk is the client of a built-in system, and a frame is a message between two nodes.
  */
 
 import type { Stalls } from "porcupine-ts/internal";
@@ -33,7 +34,7 @@ export type Clock = {
   setTimer(delayMs: number, onTimer: () => void): Timer;
   /** The factor for Whitewater's own time limits. Absent in virtual time. */
   readonly timeoutScale?: number;
-  /** The stalls that the history has so far. Only the clock of a real load has them. */
+  /** The periods so far in which the test machine froze or had no CPU for a node. Only the clock of a real load has them. */
   readonly stalls?: Stalls;
 };
 

@@ -8,5 +8,8 @@ export type Steps = {
   next(): boolean;
 };
 
-/** Runs all the steps and controls their timing. If an event throws, the error propagates, and the simulator calls this again. */
+/**
+ * Runs all the steps and controls their timing, for example to follow the real clock for a user's program.
+ * If an event throws, the error propagates, and the simulator calls this again.
+ */
 export type Pace = (steps: Steps) => void;

@@ -1,3 +1,5 @@
+// Types for the faults `throttle-cpu` and `limit-memory`.
+
 /** A size, or a share of the node's current memory use in thousandths. */
 export type MemoryLimit = { readonly bytes: number } | { readonly permille: number };
 

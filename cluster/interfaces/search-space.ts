@@ -8,7 +8,7 @@ export type SearchSpace = {
   readonly options: Readonly<Record<string, readonly NodeOptions[string][]>>;
   /** The types of fault that the system tolerates. */
   readonly faults: readonly string[];
-  /** The nodes that must be running and connected for the subject to make progress. */
+  /** The nodes that must be running and connected for the system to make progress. */
   readonly progress: "majority" | "all";
   /** The most concurrent operations under which the system guarantees progress, if it has such a limit. */
   readonly clientsMax?: number;

@@ -1,3 +1,4 @@
+/** How a schedule chooses the targets of a fault. The surplus is as many followers as the cluster can lose and keep a quorum. */
 export const selectors = [
   "leader",
   "follower",

@@ -16,7 +16,7 @@ export type Shape = Topology & {
   readonly hasFailover: boolean;
   /** Whether the nodes that clients talk to have a leader among them. If not, they are routers. */
   readonly entryLeads?: "yes" | "no" | "maybe";
-  /** If false, the nodes that are down, cut off or starting must never break `needs`. */
+  /** If false, faults must always leave as many nodes up and connected as the system file's `needs` requires. */
   readonly allowsRestartAll: boolean;
   /** Present if the nodes are pods. Labels on the leader suggest that it is elected through the API server. */
   readonly kubernetes?: { readonly hasLeaderLabels: boolean; readonly mayUseApi: boolean };
@@ -25,5 +25,6 @@ export type Shape = Topology & {
   readonly maintenance?: Maintenance | undefined;
   /** Whether clients hold locks, which may have leases. */
   readonly hasLocks?: boolean;
+  /** Whether the system claims to survive this fault, as in the `survives` of a system file. */
   readonly isPromised: (fault: string) => boolean;
 };

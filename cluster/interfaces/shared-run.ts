@@ -1,3 +1,5 @@
+// The input and the result of `whitewater bundle`, which packs a run so that someone else can repeat it.
+
 export type ShareOptions = {
   /** The run to copy. */
   readonly runDir: string;

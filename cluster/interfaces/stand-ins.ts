@@ -1,3 +1,5 @@
+// A stand-in is a fake outside service of an application, such as a payment provider.
+// It records each request that would change something, such as a charge, as an effect.
 import type { Failure, TrapState } from "./calls.ts";
 import type { Call } from "./custom-operations.ts";
 

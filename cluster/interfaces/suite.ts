@@ -37,7 +37,7 @@ export type SuiteRound = {
   readonly timeoutMs: number;
   /** The returned function is called once, before the round ends. */
   onRequest(request: SuiteRequest): (response: SuiteResponse) => void;
-  /** Called once. `failure` completes a sentence whose system is the command. Null: it exited with code 0. */
+  /** Called once. `failure` completes a sentence whose subject is the command. Null: it exited with code 0. */
   onEnd(failure: string | null): void;
 };
 

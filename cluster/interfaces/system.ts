@@ -31,13 +31,13 @@ export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
-  /** Sends the `eventually` request of this call instead. The result is a `LookupResponse`. */
+  /** Sends the lookup of this call instead: the read in `eventually` that checks its effect. The result is a `LookupResponse`. */
   readonly lookup?: Call;
   /** For a lookup: requests this page of `eventually.find` instead. */
   readonly page?: Page;
   /** For a lookup: uses a second login of its user, one that cannot have timed out, a session with forged tokens, or the session of its call, even if that has ended. */
   readonly within?: "new" | "newest" | "expired" | "own" | undefined;
-  /** Sends the call in `lookup` itself. The result is a `ProbeResponse`. */
+  /** Repeats the call in `lookup`, to learn whether a lost session gets another response. The result is a `ProbeResponse`. */
   readonly isProbe?: boolean | undefined;
   /** For a lookup: sends this read of a snapshot instead. A server error is then a response too. */
   readonly observes?: Exclude<SnapshotRead["request"], "call">;
@@ -311,8 +311,8 @@ export type System = NamedNodes & {
   readonly events?: readonly string[];
   /** The maximum number of keys in a transaction. Absent if the system states no limit. */
   readonly transactionKeysMax?: number;
-  /** The size of the largest value that the system accepts. Absent if it accepts every `size`. */
   readonly states?: States | undefined;
+  /** The size of the largest value that the system accepts. Absent if it accepts every `size`. */
   readonly valueBytesMax?: number | undefined;
   /** Set if a counter's `add` can add only this number. */
   readonly amount?: number | undefined;

@@ -20,7 +20,7 @@ export function isInstalled({ object }: Manifest): boolean {
   return /install/.test(hookOf(object) ?? "install");
 }
 
-/** The ways in which an object reaches beyond the namespace `own`. */
+/** The ways in which a Kubernetes object reaches beyond the run's namespace `own`. Each needs its permission in `--allow`. */
 export function* concernsOf(
   object: KubernetesObject,
   own: string,

@@ -1,3 +1,4 @@
+// Each run on Kubernetes gets a namespace of its own, but the user's manifests may name another one.
 import type { KubernetesObject, Manifest } from "../kubernetes.ts";
 import { mapValues } from "../utilities/callbacks.ts";
 

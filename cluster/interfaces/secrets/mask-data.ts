@@ -1,3 +1,5 @@
+// Masks secrets in results and operations. The raw history keeps most secrets, so that it can be checked again, but tokens become
+// labels such as `<token 1>`. A form is one encoding of a secret, such as its base64.
 import type { Op } from "porcupine-ts";
 import { isDistinct, redactValue, surplusGuesses } from "./guess-secrets.ts";
 import { isSecretName } from "./secret-names.ts";

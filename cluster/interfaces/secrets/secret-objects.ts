@@ -1,3 +1,4 @@
+// Learns the values of Kubernetes Secrets, so that output and stored files mask them.
 import type { KubernetesObject } from "../kubernetes.ts";
 import { addToken } from "./mask-data.ts";
 import { fieldNames, mayBeSecretName } from "./secret-names.ts";

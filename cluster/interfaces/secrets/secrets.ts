@@ -7,7 +7,7 @@ import { passwordNames } from "./secret-names.ts";
  * instead of per run because any output may contain them, including logs, responses and errors.
  */
 const hidden = new Set<string>();
-/** Each secret in each of its encodings. */
+/** A form is a secret in one encoding, such as JSON or base64. These are all forms of all secrets. */
 export const secretForms: ReadonlySet<string> = hidden;
 
 /** The forms by their first and their last characters. A system that renews its cookie with each response leaves thousands. */

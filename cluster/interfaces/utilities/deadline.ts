@@ -1,6 +1,9 @@
 import type { Clock, Timer } from "../node-env.ts";
 
-/** A time limit of the system under test. Stalls of the machine postpone it, as `Stalls` defines. */
+/**
+ * A time limit of the system under test. It does not run during a stall, in which the test machine froze or had no CPU for a
+ * node, or for one second afterwards. Stalls at most double the limit.
+ */
 export class Deadline {
   readonly #clock: Clock;
   readonly #limitMs: number;
@@ -31,7 +34,7 @@ export class Deadline {
     return this.leftMs() <= 0;
   }
 
-  /** Why the system is not to blame if it has missed the deadline. */
+  /** Why the system is not to blame for missing the deadline. Pass false if it kept responding or crashing, and so had CPU time. */
   excuse(isSilent = true): string | undefined {
     const wait = { fromNs: this.#fromNs, toNs: this.#clock.now() };
     return this.#clock.stalls?.excuse(wait, this.#limitMs, isSilent);

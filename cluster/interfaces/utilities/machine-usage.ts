@@ -1,3 +1,4 @@
+// Measures how busy this machine is, so that a campaign can choose how many runs to start in parallel.
 import { existsSync, readFileSync } from "node:fs";
 import { cpus, freemem, totalmem } from "node:os";
 

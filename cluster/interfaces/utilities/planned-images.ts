@@ -1,7 +1,8 @@
 import type { ContainerPlan, ImageSource } from "../container.ts";
 import { mapValues } from "./callbacks.ts";
 
-// The user of an image is one of these two, a node that has its own image, or a side container (both by name).
+// Lists the images of a system, and pins them when a run is repeated. The user of an image is whatever runs it: the nodes, the
+// clients, a version, a node that has its own image, or a side container. The last two go by their names.
 export const theNodes = "the nodes";
 export const theClients = "the clients";
 

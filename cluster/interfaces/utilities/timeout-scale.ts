@@ -1,3 +1,4 @@
+// On a slow machine, the user can multiply Whitewater's own time limits by the factor in this variable.
 import { InputError } from "../errors.ts";
 
 export const timeoutScaleVariable = "WHITEWATER_TIMEOUT_SCALE";
