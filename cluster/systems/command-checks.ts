@@ -4,13 +4,14 @@ import type { CommandCheck, CommandChecks } from "../interfaces/command-checks.t
 import type { Context } from "./converter.ts";
 import type { CommandCheckConfig, SystemConfig } from "./system-config.ts";
 
-/** Reports recognize these results, and those of the checkers, by their names. */
+/** Reports recognize these results and those of the checkers by their names, so a user's check may not have one of them. */
 const runResults = "assertions availability drained exits operations restarts warm-up".split(" ");
 
 export function isCommandCheck(entry: object): entry is CommandCheckConfig {
   return "run" in entry;
 }
 
+/** Converts `drained` and the `check` entries with `run`, which run in an application's containers. Undefined for a cluster. */
 export function convertCommandChecks(
   { drained = [], check = [], load }: SystemConfig,
   context: Context,

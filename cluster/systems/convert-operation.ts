@@ -1,3 +1,4 @@
+// Compiles one entry of a system file's `operations` into its requests, and the expressions that read their responses.
 import type { Path } from "../../workloads/src/yaml/diagnostic.ts";
 import { variablesIn } from "./compile-template.ts";
 import type { StatementCompiler } from "./statements/compile-statement.ts";
@@ -132,6 +133,7 @@ function convertList(list: readonly PlacedRequest[], convert: Compiler): Part[] 
       name,
       condition: condition === undefined ? null : convert.text(condition, names, [...path, "if"]),
       isRead: readOnly ?? isRead,
+      // The `value` of a named request only fills its variable, unless that request is the last one.
       givesResult: written.value !== undefined && (name === undefined || at === list.length - 1),
     };
   });

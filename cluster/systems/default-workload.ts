@@ -39,9 +39,9 @@ export const optionalFaults: readonly string[] = [
 /** The number of shards is unknown before the run. With a shard on every node, this leaves about 1 shard in 400 without a key. */
 const keysPerNode = 6;
 
-/** Of ten. The others keep the system under load during a fault. */
+/** Of ten clients, these ignore the timeout and wait out a fault. The others keep the system under load. */
 const patientClients = 3;
-/** Only every second lock is handed over. Each needs two more clients, which may be two more processes. */
+/** Locks that clients keep across a fault. Every second one is handed over. Each needs two more clients, or even processes. */
 const heldLocks = { min: 2, max: 5 };
 
 const customLoad = loadOf({}, { keys: 5, rotateAfterOps: 300 });

@@ -1,3 +1,4 @@
+// Reads HTML pages for the clients of a web application: form fields such as a CSRF token, login forms, and the visible text.
 import { createRequire } from "node:module";
 import type { Handler } from "htmlparser2";
 

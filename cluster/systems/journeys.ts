@@ -1,3 +1,4 @@
+// A journey is a named list of steps that one client runs in order. Each step becomes a custom operation of the system file.
 import type { Diagnostic, Path } from "../../workloads/src/yaml/diagnostic.ts";
 import type { YamlSource } from "../../workloads/src/yaml/yaml-source.ts";
 import { variablesIn } from "./compile-template.ts";

@@ -2,7 +2,7 @@ import type { Diagnostic } from "../../workloads/src/yaml/diagnostic.ts";
 import { adminCommandsAmong } from "../interfaces/running.ts";
 import type { SystemConfig } from "./system-config.ts";
 
-/** `maintenance` only permits what other keys define. */
+/** `maintenance` lists the operator's actions that a search may combine with faults. Other keys must define each of them. */
 export function* checkMaintenance(written: SystemConfig): Generator<Diagnostic> {
   const { membership, upgrade, admin = [] } = written.maintenance ?? {};
   const problem = (path: Diagnostic["path"], text: string): Diagnostic => ({

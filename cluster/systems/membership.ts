@@ -1,3 +1,4 @@
+// The keys for the `membership` fault. Spares are the last nodes of a cluster or role, which start outside the cluster.
 import { type Diagnostic, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
 import type { MemberPlan, NodePlace } from "../interfaces/container.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
@@ -6,7 +7,7 @@ import { splitWords } from "../interfaces/utilities/split-words.ts";
 import { countOf, roleFiles } from "./roles/role-files.ts";
 import type { SystemConfig } from "./system-config.ts";
 
-/** The key that each key needs. No data may be erased on the word of an exit code. */
+/** The key that each key needs. `joinCommand` erases a node's data, so it needs `members`, because an exit code is no proof. */
 const companions = {
   spares: "join",
   join: "leave",

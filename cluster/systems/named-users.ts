@@ -1,4 +1,5 @@
-// The users that `as` names. A call's `user` is always the journey's own, and the client finds the sender from the request.
+// With `as: guest`, another user than the journey's own sends a step. These are the named users.
+// Users are numbered: a call's `user` is always the journey's own, and the client finds the sender from the request.
 import type { Diagnostic, Path } from "../../workloads/src/yaml/diagnostic.ts";
 import type { Call } from "../interfaces/custom-operations.ts";
 import { mapValues } from "../interfaces/utilities/callbacks.ts";
@@ -8,7 +9,7 @@ import type { OperationConfig, SystemConfig } from "./system-config.ts";
 import type { SystemClient } from "./system-file.ts";
 import { isBuiltInName, pageNames, sessionNames, userNames } from "./template-names.ts";
 
-/** No client or control has a number this high. A trial gives the numbers of its named users itself. */
+/** Keeps the numbers of named users above those of all other users. `explore` passes its own numbers in `namedUsers`. */
 const stride = 1_000_000;
 
 /** The numbers of a call's named users. With fixed accounts, they get the accounts that follow that of the call's user. */

@@ -82,6 +82,7 @@ export function convertReady(written: SystemConfig, context: Context): ReadyProb
     const [compiled] = Object.values(compile.commands({ command }, "ready", values));
     return compiled === undefined ? null : { ...common, kind: "command", script: compiled.script };
   }
+  // The kind `http` also covers `sql` and `redis`.
   const check = httpCheck(compile.operation(ready, ["ready"]), common.withinMs, context);
   return { ...common, kind: "http", port: ready.port ?? null, check };
 }

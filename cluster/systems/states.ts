@@ -1,3 +1,4 @@
+// The key `states` names things that a campaign must see the system do, by a log pattern or a `Sometimes` assertion.
 import { messageOf } from "porcupine-ts/internal";
 import type { Diagnostic } from "../../workloads/src/yaml/diagnostic.ts";
 import type { States } from "../interfaces/states.ts";

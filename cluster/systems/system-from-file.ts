@@ -159,7 +159,7 @@ function adminCommandsOf({ deployment }: SystemFile): readonly string[] {
   return deployment.kind === "local" ? [] : Object.keys(deployment.orders ?? {});
 }
 
-/** Maps a thread to a user of the client program. */
+/** Gives a client thread its first node, and the name that selects its process of the client program. */
 function userOf(
   { client }: SystemFile,
   nodes: readonly NodeName[],

@@ -1,3 +1,4 @@
+// Provides `${secret.NAME}` to templates, and finds the secrets in a system file, so that output and stored runs mask them.
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { stringify } from "yaml";

@@ -81,7 +81,7 @@ export function parseTimeouts(
   };
 }
 
-/** With faults on names, these defaults grow by the time for which a program may keep an outdated lookup. */
+/** With the faults `dns` or `new-address`, these defaults grow by the time for which a program may cache a DNS lookup. */
 export function allowForCaches(written: {
   readonly timeouts?: TimeoutsConfig;
   readonly survives?: readonly string[];

@@ -1,3 +1,4 @@
+// Checks and compiles the logins of a system file. With `users`, each client has its own account. With `auth`, all share a token.
 import { type Diagnostic, type Path, problemAt } from "../../workloads/src/yaml/diagnostic.ts";
 import { canBeVariable, variablesIn } from "./compile-template.ts";
 import { type Context, Converter } from "./converter.ts";

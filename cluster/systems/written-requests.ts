@@ -1,3 +1,4 @@
+// Lists the requests of a system file before they are compiled, each with its path in the YAML for error messages.
 import type { Path } from "../../workloads/src/yaml/diagnostic.ts";
 import { writtenOperations } from "./custom-operations.ts";
 import type { OperationConfig, PartConfig, RequestConfig, SystemConfig } from "./system-config.ts";

@@ -1,3 +1,4 @@
+// A run stores a copy of its system's files without secrets, so that it can be repeated. This writes and reads that copy.
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { chmod, mkdir, writeFile } from "node:fs/promises";

@@ -1,3 +1,4 @@
+// Finds the libraries that the recipient of a bundle must install before the run can be repeated.
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";

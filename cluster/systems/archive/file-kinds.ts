@@ -1,3 +1,4 @@
+// Classifies the files that a run stores or a bundle includes. The kind decides whether a file is masked or left out.
 import { basename } from "node:path";
 
 /** Matches a relative path up to the end of its first folder of installed packages. */

@@ -1,3 +1,4 @@
+// Decides which manifests and files of a Helm chart a run stores, and masks their secrets.
 import { readFileSync, statSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { gunzipSync } from "node:zlib";

@@ -1,3 +1,5 @@
+// A run stores its system without secrets, and without the code of a suite or a local application.
+// To repeat the run, these functions fall back on the user's original files.
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { isDeepStrictEqual } from "node:util";

@@ -1,3 +1,4 @@
+// Makes the copy of a run that `whitewater bundle` packs for other people.
 import { isUtf8 } from "node:buffer";
 import { createReadStream, createWriteStream, existsSync, lstatSync, statSync } from "node:fs";
 import { chmod, lstat, mkdir, readFile, readlink, symlink, writeFile } from "node:fs/promises";

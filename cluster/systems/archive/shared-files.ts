@@ -1,3 +1,4 @@
+// Chooses the files for `whitewater bundle`, which packs a run for another machine.
 import { existsSync, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";

@@ -14,8 +14,9 @@ import { isAbsolute, join } from "node:path";
 import { sha256, systemEntries } from "./archived-system.ts";
 import { checksFolder, storedCode } from "./stored-checks.ts";
 
-// One record per run folder, outside the folder: its path and a hash of its system and custom checks. The path matters because a
-// client program also loads files that the hash does not cover, such as a node_modules folder further up.
+// Repeating a run executes the code in its folder, so a folder from elsewhere needs the user's consent first.
+// Each trusted folder has a record outside it, with its path and a hash of its system and custom checks. The path matters because
+// a client program also loads files that the hash does not cover, such as a node_modules folder further up.
 
 let pruned: Promise<void> | undefined;
 

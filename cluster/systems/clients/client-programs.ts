@@ -28,7 +28,7 @@ export type ProgramPlace = {
   readonly startMs: number;
 };
 
-/** A caller of a client program. */
+/** A caller of a client program, such as a client thread or the status poll of a node. It is not an account of the system. */
 export type ProgramUser = {
   /** Unless the program is shared, each name has its own process and log. */
   readonly name: string;
@@ -40,7 +40,7 @@ export type ProgramUser = {
 
 /** A process that is known to run gets this long to respond to `status`. A shared one that stays silent is hung. */
 const silenceMaxMs = scaled(10_000);
-/** This many processes exiting without a response indicates a broken program. */
+/** A process is mute if it exits without any response. This many in a row indicate a broken program. */
 const muteMax = 10;
 /** Far above the number of any client of the load, and still a 32-bit integer. */
 const firstReservedNumber = 1_000_000_000;
@@ -61,7 +61,7 @@ type Silence = {
 
 /**
  * The client programs of one run: a process for each user, or one for all if the program is shared. A process that
- * exits or hangs is replaced.
+ * exits or hangs is replaced, if possible by a spare: a process that was started in advance.
  *
  * After `start`, operations go only to processes that have responded to `status`. Before that, and for a program that
  * never responds to `status`, nothing shows that a process is ready, so operations go to it at once.
@@ -82,6 +82,7 @@ export class ClientPrograms {
   #slowestStartMs = 0;
   #silence: Silence | null = null;
   #reservedNumber = firstReservedNumber;
+  /** The first problem that a process reported: a missing library, or output that is not a response. */
   #stray: string | null = null;
   #muteCount = 0;
   #hasUnknownNode = false;
@@ -306,7 +307,7 @@ export class ClientPrograms {
     const { isShared, command, folder } = this.#client;
     const { nodes, entry = nodes, roles, launch, programEnv } = this.#place;
     const role = labelOf(roles, home);
-    // A program may look up its `ADDRESS` in `ADDRESSES`, so on a spare it gets all nodes of its role.
+    // A program may look up its `ADDRESS` in `ADDRESSES`, so on a node outside the cluster it gets all nodes of that role.
     const peers = roles?.[role ?? ""] ?? nodes;
     const isOnSpare = !entry.includes(home) && peers.some((node) => entry.includes(node));
     const listed = isOnSpare && !isShared ? [...new Set([...entry, ...peers])] : entry;

@@ -1,7 +1,7 @@
 import { InputError } from "../../interfaces/errors.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 
-/** A proxy responds with status 404 until it has learned its routes. */
+/** How long a failure must last before it counts as a mistake in the system file. A proxy returns 404 until it has its routes. */
 export const graceMs: number = scaled(5_000);
 
 type Failure = { readonly isMisrouted?: boolean };

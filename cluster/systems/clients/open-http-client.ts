@@ -220,7 +220,7 @@ function listenersOf(
   };
 }
 
-/** Undefined for an ordinary operation. */
+/** Sends what is not an ordinary operation: a login, a sign-up, the lookup of `eventually` or a probe. Otherwise undefined. */
 function sendAside(
   spec: HttpClient,
   invocation: Invocation,
@@ -245,7 +245,7 @@ async function logIn(sender: Sender): Promise<Completion> {
   }
 }
 
-/** See `Invocation.onlySignsUp`. */
+/** Sends only the `signUp` requests of a user, even if that user exists. */
 async function signUp({ isQuoted }: Invocation, sender: Sender): Promise<Completion> {
   const { channel, node, sessions, user } = sender;
   let last: (Sent & Visit) | undefined;
@@ -299,12 +299,12 @@ function quote({ request, outcome }: Sent): Pick<Completion, "exchange"> {
   };
 }
 
-/** Coarse, because two responses to a lost session must never differ in it. */
+/** The kind of response that `probe` compares. It is coarse, because two responses to a lost session must not differ in it. */
 function kindOf(f: string, { status, text }: Answer): string {
   return `${f} ${status} ${typeof parseBody(text)}`;
 }
 
-/** See `Invocation.isProbe`. */
+/** Repeats a call in a lost or forged session, to learn whether the response differs from those that acknowledged the operation. */
 async function probe(
   operation: RequestOperation | undefined,
   { f, within, lookup }: Invocation,

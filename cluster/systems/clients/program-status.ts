@@ -59,6 +59,7 @@ export class ProgramStatus {
     });
     this.#asking.delete(node);
     const status = statusIn(answer);
+    // One useful response shows for good that the program implements `status`.
     if (status !== null) this.#unhelpful = Number.NEGATIVE_INFINITY;
     else this.#unhelpful += 1;
     return status ?? {};

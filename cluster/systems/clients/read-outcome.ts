@@ -52,7 +52,7 @@ export function notSent(cause: unknown, mistakeAt?: string): Failure {
   return { type: "fail", error: `not sent: ${hideSecrets(messageOf(cause))}`, mistakeAt };
 }
 
-/** One 404 or unexpected page is ordinary, and a new login costs time and the state of the session. */
+/** A session is replaced after this many responses in a row that its loss could explain. One is ordinary, and a login is costly. */
 const missesMax = 3;
 
 export function lacksResult({ customOperations }: SystemFile, f: string, result: unknown): boolean {
@@ -101,6 +101,7 @@ export function accessErrorOf({ accessError, outcome }: Sent): Pick<Completion, 
   return status >= 400 && status < 500 && status !== 408 ? { accessError: "client-error" } : {};
 }
 
+/** Decides by the system file's rules whether a request was `ok`, had no effect (`fail`), or may have had one (`info`). */
 export function readOutcome(
   system: SystemFile,
   f: string,
@@ -140,7 +141,7 @@ function unreadable(
   };
 }
 
-/** A single HTTP request has rules of its own for this, in the preflight check. */
+/** Blames the system file for a statement, or for one of several requests. The preflight check has rules for other requests. */
 export function blame(operation: RequestOperation): Pick<Failure, "mistakeAt"> {
   return "statement" in operation || "isRead" in operation ? { mistakeAt: operation.place } : {};
 }

@@ -36,6 +36,7 @@ export class RunClients {
   readonly #system: SystemFile;
   readonly #addresses: Readonly<Record<NodeName, Address>>;
   readonly #entry: readonly NodeName[];
+  /** The nodes that start outside the cluster. */
   readonly #spares: readonly NodeName[];
   readonly #probeProcess: ClientEnv["probeProcess"];
   readonly #hasLeaderLabels: ClientEnv["hasLeaderLabels"];
@@ -125,7 +126,7 @@ export class RunClients {
     return openHttpClient(this.#system, client, { ...place, ...shared });
   }
 
-  /** Resolves when the client programs of these users, those for `status` and the spares are ready. */
+  /** Resolves when the client programs of these users, those for `status` and their replacement processes are ready. */
   async start(users: readonly ProgramUser[]): Promise<void> {
     const status = this.#status;
     // A program may wait for its node before it responds, and a spare node may not be running.

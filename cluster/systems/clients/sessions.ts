@@ -26,7 +26,7 @@ export type Session = {
   readonly misses: Map<RequestOperation, number>;
   /** Makes the user's next request log in again. */
   end(): void;
-  /** The same on a mere suspicion. With `loggedOut`, the session stays open for its journeys and objects. */
+  /** Like `end`, on a mere suspicion. If the system file has `loggedOut`, the session stays open for its journeys and objects. */
   retire(): void;
 };
 
@@ -47,7 +47,7 @@ export class Sessions {
   readonly #latest = new Map<number, Values>();
   /** By number: each session as it was after its login. */
   readonly #originals = new Map<unknown, Session>();
-  /** By number. */
+  /** By number: the sessions that `retire` has left open. */
   readonly retired: Map<unknown, Session> = new Map();
   readonly pages: LoginPages;
   /** The kinds of response that have acknowledged each operation. */
@@ -141,6 +141,7 @@ export class Sessions {
 
   noteOperation(session: Session | undefined): void {
     if (session !== undefined) session.isUsed = true;
+    // A second session from `spareOf` must be newer than every operation.
     this.#spare.clear();
   }
 

@@ -1,3 +1,4 @@
+// Decides what each Compose service of an application is: its replicas, and whether it is a one-shot job or a data store.
 import { isDeepStrictEqual } from "node:util";
 import { nodesMax } from "../../../workloads/src/reader/registries.ts";
 import { mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
@@ -41,7 +42,7 @@ export function isJob(source: ComposeSource, service: Service, all: readonly Ser
   return true;
 }
 
-/** An unknown service counts if it writes to a named volume, unless it runs the code of an entry service. */
+/** A known data store counts. So does a service that writes to a named volume, unless it has the image of an entry service. */
 export function isStore(service: Service, entries: readonly Service[]): boolean {
   const { name, written, image, container } = service;
   if (storeOf(name, written) !== null || storeName.test(name)) return true;

@@ -1,3 +1,4 @@
+// `refuse` records an error, and `note` a warning about a difference from Compose. Neither throws.
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";

@@ -41,6 +41,7 @@ type TestedService = {
   readonly dependsOn: readonly string[];
 };
 
+/** Which services run. A side service, or sidecar, runs next to the nodes and gets no faults. */
 type Choice = SourceOptions & {
   /** The services that are tested, and are n1, n2, ... in a run. */
   readonly nodes: readonly string[];

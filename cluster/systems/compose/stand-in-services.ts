@@ -1,3 +1,4 @@
+// Runs each stand-in, which is a fake outside service such as a payment provider, as one more Compose service.
 import { Document } from "yaml";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import type { NodeContainer, StartsAfter } from "../../interfaces/container.ts";
@@ -30,7 +31,7 @@ export function composeFileOf(standIns: StandIns, written: Mapping): string {
   return String(file);
 }
 
-/** Adds what a Compose file cannot say: Whitewater's own image and program. */
+/** Adds what a Compose file cannot say: Whitewater's own image, which replaces the placeholder above, and its program. */
 export function asStandIn(service: Service, standIn: StandIn | undefined): Service {
   if (standIn === undefined) return service;
   return {

@@ -1,3 +1,4 @@
+// Matches the `roles` of a cluster on Kubernetes with the workloads in its manifests, such as StatefulSets, by their labels.
 import {
   type Diagnostic,
   type Path,

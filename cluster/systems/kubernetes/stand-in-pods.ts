@@ -1,3 +1,4 @@
+// On Kubernetes, a stand-in (a fake outside service) gets a pod and Services, which replace the objects with its names.
 import { type Diagnostic, unexpected } from "../../../workloads/src/yaml/diagnostic.ts";
 import { hasLabels, type KubernetesPlan, type Manifest } from "../../interfaces/kubernetes.ts";
 import { type StandIns, standInFiles } from "../../interfaces/stand-ins.ts";

@@ -16,7 +16,7 @@ import {
   type Workload,
 } from "./workloads.ts";
 
-/** Rewrites an application as a file with one role for each long-running workload and each stand-in. */
+/** Rewrites an application with a role for each long-running workload, such as a Deployment, and for each fake outside service. */
 export function withWorkloadRoles(
   written: SystemConfig,
   entries: readonly ServiceEntry[],

@@ -117,7 +117,7 @@ export function storeContainer({ containers }: Workload): Mapping | undefined {
   });
 }
 
-/** An unknown workload counts if it has a claim or is a StatefulSet, unless it runs the code of an entry. */
+/** A known data store counts. So does a StatefulSet or a workload with a volume claim, unless it has the image of an entry. */
 export function isStore(workload: Workload, entries: readonly Workload[]): boolean {
   const { name, kind, hasClaim, containers } = workload;
   if (storeContainer(workload) || storeOf(name, {}) || storeName.test(name)) return true;

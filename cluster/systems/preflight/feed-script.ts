@@ -7,7 +7,7 @@ import { InputError } from "../../interfaces/errors.ts";
 import type { Invocation } from "../../interfaces/system.ts";
 import { operationsOf, type SystemFile } from "../system-file.ts";
 
-/** A poll says what it waits for. */
+/** The preflight script of the model `change-feed`. Each `yield` sends an operation. `awaits` is for the message of a timeout. */
 type Steps<Result = void> = Generator<Invocation & { readonly awaits?: string }, Result, unknown>;
 
 /** Watches each kind of write, and resumes once. It waits for each event, so that a feed has nothing to merge. */

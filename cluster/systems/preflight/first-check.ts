@@ -21,6 +21,7 @@ export type Answered = {
 /** How many rounds of keys and how many unique values have been used. */
 export type Numbering = { rounds: number; values: number };
 
+/** The options of the preflight check, which tests each operation before the load so that a mistake does not become a verdict. */
 export type FirstCheck = {
   readonly system: SystemFile;
   readonly nodes: readonly NodeName[];

@@ -22,7 +22,7 @@ import { tryConsumers } from "./try-consumers.ts";
 const showsWithinMs = scaled(5_000);
 const pauseMs = 200;
 const requestCharsMax = 300;
-/** Some followers answer every write with an unknown outcome, so a mismatch that keeps recurring is real. */
+/** How often an unknown outcome may excuse a mismatch. Some followers answer every write like that, so a recurring one is real. */
 const excusesMax = 2;
 const excused = "a write had an unknown outcome";
 

@@ -9,6 +9,7 @@ const clusterKeys =
     " ",
   );
 
+/** An application is a system of different services that call each other. Its file has an `entry`, but no `nodes` or `roles`. */
 export function isApplication(written: Partial<SystemConfig>): boolean {
   const { compose, kubernetes, entry, nodes, roles } = written;
   return (

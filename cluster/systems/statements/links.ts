@@ -8,7 +8,7 @@ import { protocols } from "./protocols.ts";
 /** Makes several statements use one connection, and never a new one: that would run them outside their transaction. */
 export type Lease = { link?: Link };
 
-/** Reusable connections for SQL and Redis's protocol. */
+/** Reusable connections for SQL and Redis's protocol. A link is one connection from a client to a node. */
 export class Links {
   readonly #settings: ConnectionSettings;
   readonly #tls: Tls | null;
