@@ -7,7 +7,7 @@ import type { OperationSpec } from "./operation-spec.ts";
 export type Contention = {
   /** Absent: `even`. */
   readonly arrivals?: "even" | "poisson" | "staggered";
-  /** The percentage of writes that start a collision, such as `20%`. Absent: none. */
+  /** The percentage of writes, such as `20%`, that other clients join by writing to the same object at once. Absent: none. */
   readonly collisions?: string;
 };
 
@@ -33,7 +33,7 @@ export type ClientGroup = Contention & {
   readonly route: Route;
   /** The node at which every operation starts: a node's name, or one of `groupRoles`. */
   readonly node?: string;
-  /** See `Invocation.mode`. */
+  /** The variable `mode` of the group's requests, with which they can choose their consistency. */
   readonly mode?: string;
   readonly ratePerSecond?: number;
   /** Empty if every phase of the group has its own operations. */

@@ -23,6 +23,7 @@ type Search = {
 export type Workload = Contention & {
   readonly name: string;
   readonly summary: string;
+  /** The name of the system under test, which is `system` in the file. */
   readonly subject: string;
   readonly nodes: number;
   /** The system's options, with defaults filled in. */
@@ -35,13 +36,16 @@ export type Workload = Contention & {
   readonly phases?: readonly LoadPhase[];
   /** With `endsWithSchedule`, only an estimate for planning. With `phases`, the sum of their durations. */
   readonly durationMs: number;
-  /** The file sets no `duration`, and the load ends when its sequential schedule has run once, or at the `end` of its script. An exploration completes its first tier. */
+  /**
+   * The file sets no `duration`, and the load ends when its sequential schedule has run once, or at the `end` of its script.
+   * An exploration ends after its first tier, which has the most promising trials.
+   */
   readonly endsWithSchedule?: true;
   /** Operations per second in an open loop. If absent, the clients run in a closed loop. */
   readonly ratePerSecond?: number;
   /** On a real cluster, a warm-up lowers the rate if the system cannot follow it. */
   readonly fitRate?: true;
-  /** Present for an exploration, whose trials replace the load. `durationMs` is their budget. */
+  /** Present for `whitewater explore`, whose trials (small experiments) replace the load. `durationMs` is their budget. */
   readonly trials?: ExploreSpec;
   readonly timeoutMs: number;
   /** The number of clients that wait for their writes until a fault has ended. */

@@ -43,6 +43,7 @@ export const changeFeed: ModelEntry = {
     ],
   },
   generator: createFeed,
+  // The preflight check of a model with consumers runs a script of its own.
   preflight: () => [],
   promises: {
     linearizable: check("linearizable"),

@@ -42,6 +42,7 @@ export const partitionedLog: ModelEntry = {
     { keys: 4 },
   ),
   generator: createLog,
+  // The preflight check of a model with consumers runs a script of its own.
   preflight: () => [],
   promises: {
     linearizable: [{ checker: "partitioned-log", options: {} }],

@@ -76,7 +76,7 @@ export type ModelEntry = {
   readonly overwrites?: readonly string[];
   /** Matches the keys that its generator derives from a workload's keys, and that no final read covers. */
   readonly notReadBack?: RegExp;
-  /** Whether a retired process may block a key for all other processes permanently. */
+  /** Whether a client that is replaced after an unknown outcome may block a key forever, as by keeping its lock. */
   readonly blocksKeys?: true;
   /** The default load, used when no workload defines one. */
   readonly load: Pick<Workload, "keys" | "ratePerSecond"> & {

@@ -1,4 +1,5 @@
-// The settings that differ between the entries of a campaign, and the cells that it leaves out.
+// An entry is one item of a campaign's `workloads`. A cell is one combination of its matrix, which runs once for each seed.
+// This file handles the settings that differ between entries, and the cells that `exclude` leaves out.
 
 import { type Diagnostic, problemAt, unexpected } from "../yaml/diagnostic.ts";
 import type { RawCampaign, RawEntry } from "./campaign-schema.ts";

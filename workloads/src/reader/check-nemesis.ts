@@ -18,7 +18,7 @@ import type { NemesisContext } from "./nemesis-context.ts";
 import { stepSchema } from "./nemesis-schema.ts";
 import { checkEventKinds, checkTrigger } from "./trigger.ts";
 
-/** The roles of an entry's own fault, which comes before any failover. */
+/** The script roles (names for nodes, such as `new-leader`) that an entry's own fault can use. It comes before any failover. */
 const rolesAtStart = ["leader", "follower", "other-follower"];
 
 /** Checks the nemesis rules that a schema cannot express. Takes the unvalidated value, as `checkWorkload` does. */

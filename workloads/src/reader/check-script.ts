@@ -18,7 +18,7 @@ import { formatDuration, parseExactMs } from "../yaml/units.ts";
 import { isMapping, type Mapping } from "../yaml/yaml-source.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 
-/** The cluster and run that a script is validated against. */
+/** The cluster and run that a script is validated against. Here, each step has a time in `at`, as in a run's `schedule.yaml`. */
 export type ScriptContext = NemesisContext & { readonly nodes: readonly string[] };
 
 /**

@@ -16,6 +16,7 @@ function* refuseInScript(owner: Mapping, path: Path, key: string, why: string) {
 /** Checks the keys that need a sequential schedule, and those that exclude one. Takes the unvalidated schedule. */
 export function* checkSequential(written: Mapping): Generator<Diagnostic> {
   const isSequential = written["sequential"] === true;
+  // Episodes are the short sequences of faults in a search. In a dense schedule, they overlap without waiting for a recovery.
   const isDense = isSequential && written["overlap"] === true;
   if (isDense && !written["episodes"])
     yield problemAt(["overlap"], "with sequential, needs episodes");

@@ -53,6 +53,7 @@ type WrittenFault = Observation &
     readonly script?: readonly StepConfig[];
   };
 
+/** Turns the units of a fault schedule into numbers. `formatNemesis` does the reverse, for a run's `workload.yaml`. */
 export function parseNemesis(written: NemesisConfig): NemesisSpec {
   const { quiet = {}, overlap = false, faultLimits, swarm, faults = [], script, every } = written;
   const { episodes } = written;
@@ -77,6 +78,7 @@ export function parseNemesis(written: NemesisConfig): NemesisSpec {
   };
 }
 
+/** Whether each step has a fixed time in `at`, as in a run's `schedule.yaml`. Otherwise the steps run one after the other. */
 function isByMoments(
   script: NonNullable<NemesisConfig["script"]>,
 ): script is readonly WrittenMoment<ScriptStep>[] {

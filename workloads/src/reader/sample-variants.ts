@@ -1,3 +1,5 @@
+// A variant is one configuration of a system, and a cell is one combination of a campaign's matrix.
+// Variants do not multiply the cells. Instead, the seeds of a cell go through them in turn.
 import type { CampaignRun, Combination } from "./expand-matrix.ts";
 
 /** The cells of a matrix, and the variants of its system among which each cell's seeds choose. */

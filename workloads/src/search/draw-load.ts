@@ -1,3 +1,4 @@
+// A search on a built-in system chooses each seed's workload at random. This file chooses the model and the clients.
 import { isReadOnly } from "porcupine-ts/internal";
 import type { SearchSpace, Timing } from "../../../cluster/interfaces/search-space.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";

@@ -1,3 +1,5 @@
+// Chooses the faults of one seed in a simulated search. Most entries repeat on a timer.
+// The `triggered` ones, also called reactions, follow protocol events. Conditions last for the whole load.
 import type { SearchSpace, Timing } from "../../../cluster/interfaces/search-space.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";

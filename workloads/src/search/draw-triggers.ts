@@ -2,7 +2,7 @@ import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { type FaultStep, inject, isolate } from "../situations/step.ts";
 import { ms, type Setting } from "./draw-schedule.ts";
 
-/** Chooses a few faults that follow protocol events. `kinds` are the system's kinds of event. */
+/** For a simulated search, chooses a few faults that follow protocol events, such as a vote. `kinds` are the system's events. */
 export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rng): FaultStep[] {
   const { failoverMs, faults, voters } = setting;
   if (kinds.length === 0) return [];
@@ -39,7 +39,10 @@ export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rn
   return [...chain.map((link) => entryOf(link, failoverMs)), ...sampled];
 }
 
-/** One fault of a chain. Its times are in failovers. */
+/**
+ * One fault of a chain, not a network link. It follows the event `on` by at most `within`, about once in `oncePer`, and its
+ * length is in the range `lasts`. These times are multiples of the time that a failover takes.
+ */
 type Link = FaultStep & {
   readonly on: string;
   readonly oncePer: number;
@@ -83,7 +86,7 @@ const lostHandOver: readonly Link[] = [
   cutOffLeader,
 ];
 
-/** Adds delayed messages to that chain, because a lease also depends on when its holder's messages arrive. */
+/** Uses `lostHandOver`, or adds delays to `unaware`, because a lease also depends on when its holder's messages arrive. */
 function leaseTriggers(
   { failoverMs }: Setting,
   kinds: readonly string[],

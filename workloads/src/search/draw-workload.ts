@@ -1,3 +1,4 @@
+// With `search: true`, each seed chooses the keys that the workload omits. This file does that for a built-in system.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
@@ -26,6 +27,7 @@ type Fixed = { readonly given: Mapping; readonly hasOwnSchedule: boolean };
 
 /** One seed in this many runs a hand-written workload, whose longer runs find bugs that need no special setting. */
 const genericOneIn = 30;
+/** One in this many of the eligible seeds gets rests: phases in which the clients are silent, and then only read. */
 const restingOneIn = 5;
 /** The keys that a hand-written workload can take from the user without contradicting itself. */
 const keysOfAnyWorkload = ["name", "summary", "system", "nemesis", "duration", "randomStreams"];
@@ -98,7 +100,7 @@ export function drawWorkload(
   };
 }
 
-/** The same for a real cluster, whose faults come from episodes. It keeps its timeouts, which must suit a real machine. */
+/** The same for a real cluster, whose faults the caller adds. It keeps the default timeouts, which must suit a real machine. */
 export function drawRealCluster(
   system: Searchable,
   given: Mapping,

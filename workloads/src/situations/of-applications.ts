@@ -1,3 +1,4 @@
+// The load and the faults of an application's default run. An edge is the calls from one service to another.
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { callDefaultMs } from "../../../cluster/interfaces/timeouts.ts";
 import { sparedServices } from "../../../cluster/interfaces/topology.ts";

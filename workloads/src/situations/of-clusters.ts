@@ -1,3 +1,6 @@
+// The faults of a cluster's default run. An entry with `situation` is reported under that name.
+// With `noService`, the system need not serve requests during the fault.
+// `withinNeeds` skips a fault that would break a quorum, unless the file allows `restartAll`.
 import { lookupFailures } from "../../../cluster/interfaces/names.ts";
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { recoveryDefaultMs } from "../../../cluster/interfaces/timeouts.ts";
@@ -26,6 +29,7 @@ const slowCluster = inject(slowLinks, noService, {
 const killLeader = kill({ nodes: "leader" }, noService);
 const isolateFollower = isolate({ nodes: "follower" }, noService);
 const powerLoss = inject({ fault: "power-loss", survives: "none" });
+/** Meant to outlast the lease of a lock. */
 const beyondLease = "8s";
 /** A store that syncs on a timer may have done so just before one of them. */
 const blackouts = () => [1, 2].map(() => inject(powerLoss, { nodes: "all", for: "1s" }));

@@ -4,7 +4,7 @@ import { type FaultStep, isolate, kill, type Step } from "./step.ts";
 /** `needs` has names from the `survives` of a program. */
 type Row = FaultStep & { readonly needs: readonly string[]; readonly nodesMin: number };
 
-/** The situations of a user's program. It reports no leader, so the caller draws the two nodes that they hit. */
+/** The named combinations of faults for a Maelstrom program. It reports no leader, so the caller chooses two nodes at random. */
 export function ofPrograms(one: string, other: string): Row[] {
   const cutOff = { ...isolate({ nodes: one, for: "2s..5s" }), needs: ["partition"], nodesMin: 2 };
   const withKill: Row = { ...cutOff, needs: ["partition", "kill"] };

@@ -1,7 +1,7 @@
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { type Entry, inject, kill, noService, type Part, type Step } from "./step.ts";
 
-/** A row of the default run's table. An entry with a `situation` is a claim of its own. */
+/** A row of the table of the default run's faults. The run reports by name whether it tested each entry that has a `situation`. */
 export type Situation = {
   /** Default: always. */
   readonly applies?: (shape: Shape) => boolean;

@@ -64,5 +64,6 @@ export function isolate(...parts: readonly Part[]): Entry {
   return inject({ fault: "partition", shape: "isolate" }, ...parts);
 }
 
+/** The system need not serve requests or elect a leader until this fault is healed. */
 export const noService: Step = { outage: "allowed" };
 export const gracefully: Step = { signal: "SIGTERM" };

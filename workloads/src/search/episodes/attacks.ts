@@ -4,7 +4,7 @@ import { lastFault } from "../../situations/situation.ts";
 import { inject, isolate, kill, type Nodes, noService, type Step } from "../../situations/step.ts";
 import type { Plot } from "./plot.ts";
 
-/** The steps of an episode that a random choice of faults would rarely form. */
+/** A search runs short sequences of faults, called episodes. An attack is a hand-written one that chance would rarely form. */
 type Attack = readonly Step[];
 
 export const slowDisk: Step = { fault: "disk", kind: "slow", slowBy: "50ms..300ms" };
@@ -37,8 +37,8 @@ function scriptsFor({ allowsRestartAll, groups, shards }: Shape): Attack[] {
 }
 
 /**
- * Breaks the connections of one edge again and again. A short fault breaks each connection once, so it rarely hits a commit,
- * and never hits the reconnection.
+ * Breaks the connections between two services again and again. A short fault breaks each connection once, so it rarely hits a
+ * commit, and never hits the reconnection.
  */
 const flakyEdge: Attack = [{ fault: "lose-responses", ...noService }, { after: "6s..12s" }];
 /** Most clients have used up their retries by its end. */
@@ -93,7 +93,7 @@ export const crashWithLaggingNode: Step = inject(lastFault, kill(noService), {
   script: [kill(noService, { nodes: { peers: "follower" }, id: "peers" }), { after: "500ms" }],
 });
 
-/** Service is owed. Only a system that blocks on its peer keeps the fault beyond the recovery limit. */
+/** The cluster must keep serving. Only a system that blocks on its peer keeps the fault beyond the recovery limit. */
 const followerStaysDown: Attack = [
   kill({ nodes: { peers: "leader", pick: "random" }, unless: "unavailable" }),
   { after: "1s" },

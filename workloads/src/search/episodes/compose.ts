@@ -9,7 +9,10 @@ import { activeIn, idOf, injectionsIn } from "./plot.ts";
 const [atOnce, soon, later] = ["1ms..50ms", "50ms..400ms", "500ms..2s"];
 const leaderShapes = ["isolate-leader", "deafen-leader", "leader-in-minority"];
 
-/** Writes an episode step by step. */
+/**
+ * Writes an episode, which is a short random sequence of faults in a search. It may start with a condition, such as a slow disk,
+ * which stays active during the other faults. The system need not serve requests during a fault that is chosen here.
+ */
 export class Composer {
   readonly steps: Step[] = [];
   readonly #shape: Shape;

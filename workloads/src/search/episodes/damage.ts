@@ -1,3 +1,6 @@
+// Tests the promise `survives: [corruption]` in a search.
+// Clients fill the store with large values, a bit is flipped in a follower's files, and that node is then made to lead.
+// A boot is one run of the search, and an episode is a short sequence of faults.
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import { type Group, spareCount } from "../../../../cluster/interfaces/topology.ts";
 import { hasOwnChecker, type ModelName, models } from "../../models/models.ts";

@@ -1,3 +1,4 @@
+// Varies the load between the boots of a search. A boot is one start of a real cluster with fresh data.
 import { checkers } from "porcupine-ts";
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
@@ -5,7 +6,7 @@ import { isRead, type OperationSpec } from "../../operation-spec.ts";
 import { listIn, type Mapping, mappingIn, withoutKeys } from "../../yaml/yaml-source.ts";
 
 const usualClients = 10;
-/** Each node keeps an ordinary client, so only these can be patient. */
+/** Each node keeps an ordinary client, so only these can be patient, which means that they wait out a fault. */
 const extraClientsMin = 3;
 /** The weight of the favoured operations, in multiples of their usual weight. */
 const favour = 3;

@@ -1,3 +1,6 @@
+// Chooses the faults of one boot of a search: one start of a real cluster with fresh data.
+// The schedule lists episodes, which are short sequences of faults with a full recovery after each.
+// In a dense boot, single faults overlap instead. A boot that `damages` flips a bit in a follower's files.
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import { createRng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";

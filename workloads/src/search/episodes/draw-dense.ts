@@ -1,3 +1,5 @@
+// A boot is one start of a real cluster in a search.
+// A dense boot starts a fault about once a second, without waiting for recovery.
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
@@ -17,7 +19,7 @@ const gaps = ["200ms..1s", "300ms..1500ms", "500ms..2500ms"];
 const lengths = ["1ms..300ms", "300ms..1500ms", "300ms..1500ms", "1500ms..3s"];
 const isolateLeader: Step = { fault: "partition", shape: "isolate-leader", for: "2s..4s" };
 
-/** Services and pods restart too slowly for it. */
+/** Services and pods restart too slowly for a dense boot. */
 export function mayBeDense({ application, kubernetes }: Shape): boolean {
   return application === undefined && kubernetes === undefined;
 }

@@ -1,3 +1,5 @@
+// Chooses the episodes of one boot (one start of a real cluster) in a search. An episode, or `Plot`, is a short sequence of
+// faults. It comes from the default run's schedule (the table), from a hand-written script (an attack), or is composed at random.
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";

@@ -1,3 +1,5 @@
+// Combines membership changes, upgrades and admin commands with faults, as one episode (a short sequence of faults) of a search.
+// An attack is a hand-written episode, and a spare is a node that starts outside the cluster.
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { inject, isolate, kill, noService, type Step } from "../../situations/step.ts";
@@ -17,6 +19,7 @@ type Kind = {
   readonly attacks: readonly Plot[];
 };
 
+/** The next step does not wait until this action has finished. */
 const started: Step = { background: "injection", ...noService };
 const onNetwork = ["partition", "clog", "slow-links", "lossy-links", "lose-messages"];
 /** An action takes anything from one round trip to many seconds. */

@@ -1,3 +1,4 @@
+// The faults from which a search builds its episodes, which are short sequences of faults on a real cluster.
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import { sparedServices } from "../../../../cluster/interfaces/topology.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
@@ -33,11 +34,12 @@ export type Move = {
 export type Moves = {
   /** The default run's schedule. */
   readonly table: readonly Entry[];
+  /** Hand-written episodes. */
   readonly attacks: readonly Plot[];
   /** These come first, and last for the whole episode. They widen the windows that the other faults must hit. */
   readonly conditions: readonly Move[];
   readonly faults: readonly Move[];
-  /** Each restarts the peers of a node. */
+  /** Each restarts the peers of a node, so that this node probably becomes the leader and shows its state. */
   readonly promotions: readonly Move[];
 };
 

@@ -3,7 +3,7 @@ import type { EpisodeLoad } from "../../../../nemesis/plan/nemesis-spec.ts";
 import { type Entry, inject, type Step } from "../../situations/step.ts";
 import { isMapping, withoutKeys } from "../../yaml/yaml-source.ts";
 
-/** An episode as one list of steps, of which the first injects a fault. */
+/** An episode (a short sequence of faults in a search) as one list of steps, of which the first injects a fault. */
 export type Plot = {
   readonly steps: readonly Step[];
   readonly load?: EpisodeLoad | undefined;
