@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 
-/** The working directory of a deterministic guest. */
+/** The working directory of a user's program that runs in virtual time (JavaScript or WASI). */
 export const dataPath = "/data";
 /** Files here are unsupported, because a program may rely on what the user's real home folder contains. */
 export const homePath = "/home/user";

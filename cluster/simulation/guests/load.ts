@@ -6,7 +6,7 @@ import { stagger } from "./stagger.ts";
 import { loadWasi } from "./wasi/load-wasi.ts";
 import { watchGuests } from "./watchdog.ts";
 
-/** Compiles a program for this thread. Call the result once for each run. */
+/** Compiles a user's program for this thread. Call the result once for each run, to get its guests (the program's processes). */
 export function load({ kind, file }: Pick<Prepared, "kind" | "file">): () => Guests {
   if (kind === "native") return () => openProcesses(file);
   if (kind === "wasi") {

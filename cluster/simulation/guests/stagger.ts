@@ -1,3 +1,4 @@
+// A guest is one process of a user's program in the simulator.
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import type { Guest, StartGuest } from "./guest.ts";
 

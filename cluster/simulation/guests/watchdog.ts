@@ -14,7 +14,7 @@ type WatchOptions = {
   readonly abandon?: () => Ending | null;
 };
 
-/** Runs deterministic guests as fast as possible, and ends one that does not become idle. */
+/** Runs guests (the simulated processes of a user's program) as fast as possible, and ends one that never becomes idle. */
 export function watchGuests(start: StartGuest, options: WatchOptions = {}): Guests {
   const { limitMs = 10_000, abandon } = options;
   const alive = new Map<Host, Guest>();

@@ -1,3 +1,4 @@
+// In an MIT 6.5840 lab, a clerk is the student's client. All clerks of a run share one process.
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { endingOf, processExit } from "../../interfaces/exits.ts";

@@ -1,3 +1,4 @@
+// Detects a student's MIT 6.5840 lab that prints too much debug output to be tested. A clerk is the lab's client.
 import { readdir, readFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 

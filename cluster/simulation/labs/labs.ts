@@ -1,4 +1,4 @@
-/** One key-value lab of the course. */
+/** One key-value lab of MIT 6.5840 that `whitewater lab` can test. */
 export type Lab = {
   /** The name of its folder in the course. */
   readonly name: string;

@@ -1,3 +1,5 @@
+// `whitewater lab` builds a student's MIT 6.5840 lab with its own versions of the course's RPC, persister and tester files.
+// This file finds the replaced files, and detects where the student changed them or depends on them.
 import { hash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";

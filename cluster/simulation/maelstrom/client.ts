@@ -1,3 +1,5 @@
+// The clients of a Maelstrom test. They turn each operation into requests to the user's program, validate the responses, and
+// decide the outcome. The host (`host.ts`) passes each request's body to the program's standard input.
 import { isMapping } from "../../../workloads/src/yaml/yaml-source.ts";
 import type { Json, Outcome } from "../../interfaces/node-env.ts";
 import type {
@@ -84,6 +86,7 @@ function openClient(
           const { type, value, error, brief, ...marks } = completionOf(outcome, body, field);
           const isRead = ["read", "assign"].includes(operation.f);
           if (type === "ok") resume(value);
+          // A read changes nothing, so it is `fail` even if its outcome is unknown.
           else done({ type: isRead ? "fail" : type, error: shorten(error, brief), node, ...marks });
         },
       );

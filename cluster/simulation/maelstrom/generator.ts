@@ -1,3 +1,5 @@
+// Generates the operations of each Maelstrom workload. A slot holds one active key, and gets a new key after `rotateAfterOps`
+// writes. A target is an object that the operation should write to. `finalTurn` returns a client's next final read or poll.
 import type { MicroOperation } from "porcupine-ts";
 import { objectsOf } from "../../../workloads/src/clients/application/objects.ts";
 import type { Generator } from "../../../workloads/src/clients/generator.ts";

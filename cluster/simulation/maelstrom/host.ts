@@ -1,3 +1,5 @@
+// Runs a user's Maelstrom program in the simulator. It starts a guest (a process of the program) for each node, sends `init`,
+// and stops the run at a protocol violation, an exit or a message storm. Lag is a delay that Whitewater itself caused.
 import type { Op } from "porcupine-ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";

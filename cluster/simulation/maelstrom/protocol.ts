@@ -1,3 +1,4 @@
+// The messages of Maelstrom's protocol, one JSON object on each line, and its error codes.
 import { truncated } from "../../../reports/wording/describe.ts";
 import { isMapping } from "../../../workloads/src/yaml/yaml-source.ts";
 import type { Json } from "../../interfaces/node-env.ts";

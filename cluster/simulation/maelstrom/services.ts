@@ -11,7 +11,10 @@ type Version = { readonly time: number; readonly value: Json };
 /** How many of its latest states `seq-kv` may use. */
 const statesMax = 32;
 
-/** The services of one run, by the name that nodes send to. Faults do not affect them. */
+/**
+ * Maelstrom's built-in services, by the name that nodes send to: a linearizable, a sequentially consistent and a
+ * last-write-wins key-value store, and a timestamp oracle. Faults do not affect them.
+ */
 export function createServices(rng: Rng): ReadonlyMap<string, Service> {
   return new Map([
     ["lin-kv", orderedStore(rng.fork("lin-kv"), 1)],

@@ -13,6 +13,7 @@ import type { Config, PreparedSystem } from "./config.ts";
 import { capabilities, faultsOf, scheduleOf } from "./faults.ts";
 import { loadOf, workloads } from "./workloads.ts";
 
+/** Describes a user's Maelstrom program as a system. Its host (`host.ts`) supplies the nodes and clients for each run. */
 export function programSystem(
   config: Config,
   prepare: () => Promise<PreparedSystem>,
@@ -57,7 +58,7 @@ function drawWorkload(config: Config, given: Mapping, seed: number): Mapping {
   const clients = Number(given["clients"] ?? nodes * rng.pick([1, 2, 4]));
   const faults = rng.shuffle(config.survives).slice(0, rng.int(1, 3));
   const timed = scheduleOf(faults, nodes, rng.pick([1000, 2000, 5000]));
-  // Situations take as long as they need.
+  // Even seeds run situations (scripted sequences of faults). These take as long as they need, so they exclude given times.
   const isTimed = ["duration", "phases", "nemesis"].some((key) => key in given) || seed % 2 === 1;
   const situations = isTimed ? undefined : drawSituations(faults, nodeNames(nodes, config), rng);
   const schedule = situations ?? timed;

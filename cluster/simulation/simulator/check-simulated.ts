@@ -1,3 +1,5 @@
+// Checks a finished simulation. `hosted` is present if the nodes ran a user's program, which brings its own checks. After
+// `safeUntilNs`, faults have exceeded what the system tolerates, so violations no longer count.
 import { type CheckResult, checkers, models, type Op } from "porcupine-ts";
 import { checkForGroups, checkWithoutCustom } from "porcupine-ts/internal";
 import { matchLines } from "porcupine-ts/node";

@@ -1,3 +1,4 @@
+// Verifies determinism: two runs of one seed must write the same history and the same traces.
 import type { Op } from "porcupine-ts";
 import { formatOp } from "porcupine-ts/internal";
 import type { CheckerResult } from "../../../reports/result.ts";

@@ -1,7 +1,10 @@
 import { type Burst, marginMs } from "../../../reports/campaign/event-coverage.ts";
 import type { World } from "./world/world.ts";
 
-/** Returns a list that grows with the world's protocol events. Merging them into bursts keeps it short. */
+/**
+ * Records protocol events, such as `vote` or `send appendEntries`, for the event coverage report. The returned list grows
+ * during the run. Events of one kind on one node are merged into one burst while they are at most `marginMs` apart.
+ */
 export function followEvents(world: Pick<World, "onEvent" | "now">): readonly Burst[] {
   const bursts: Burst[] = [];
   /** For each kind, the latest burst of each node. The nodes are so few that a list is faster than a map. */

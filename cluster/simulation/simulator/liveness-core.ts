@@ -1,3 +1,5 @@
+// The liveness phase at the end of a simulated run requires a core of nodes, with a quorum of each group, to serve clients
+// without the other nodes. This file chooses the core and excludes the others.
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import type { Control, Done, Link } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";

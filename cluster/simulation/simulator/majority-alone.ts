@@ -7,7 +7,7 @@ import type { RunContext } from "../../run/run-request.ts";
 import { type CorePlan, drawEarlyCore } from "./liveness-core.ts";
 
 /**
- * Implements `heal: majority`: cuts a core off from the other nodes at the moment the load ends.
+ * Implements `heal: majority`: when the load ends, it cuts off a core (a quorum that must keep serving) from the other nodes.
  *
  * It drops frames at their receiver instead of cutting links. The nemesis would join a cut link when it heals a partition, or
  * would report that the partition had outlived its heal.

@@ -107,7 +107,7 @@ export class NodeObserver {
     return this.#world?.now() ?? 0;
   }
 
-  /** Data that a disk lost becomes visible only when the node restarts. */
+  /** Exempts a node from the invariants that rely on its disk if a fault destroyed data there. That shows only at a restart. */
   #forgiveHarmed(node: NodeName): void {
     const counters = this.#world?.counters(node);
     const count = harms.reduce((sum, harm) => sum + (counters?.[harm] ?? 0), 0);

@@ -72,6 +72,7 @@ export function drawSimulation(
     background:
       plan.host?.background ??
       (nemesis.swarm === true ? drawBackgroundFaults(rng.fork("hostility"), options) : calm),
+    // One run in 20 passes its messages and disk records through the real encodings. The others pass them by reference.
     codecs: !plan.host && rng.fork("codecs").chance(1, 20),
   };
 }

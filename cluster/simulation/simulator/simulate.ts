@@ -46,6 +46,7 @@ export type Simulation = RunContext & {
   readonly system: Partial<Pick<System, "checkTraces">>;
   /** The program, including the planted bug if there is one. */
   readonly program: NodeProgram<unknown>;
+  /** Present if the nodes run a user's program, which brings its own load and checks. */
   readonly host?: ProgramHost | undefined;
   readonly background: BackgroundFaults;
   /** Whether frames and records pass through the real codecs. */
@@ -95,7 +96,7 @@ const overtimeMs = 600_000;
 const lateOperationsMax = 5010;
 /** How far an operation without a response may exceed its timeout. */
 const guardMs = 2000;
-/** More than twice the longest election timeout of any shipped workload. */
+/** How long the leader must stay stable in the liveness phase. It is over twice any shipped workload's election timeout. */
 const steadyMs = 1500;
 
 /**
@@ -181,6 +182,7 @@ function simulateIn(create: typeof createWorld, simulation: Simulation): Simulat
   };
 }
 
+/** Checks during the run that each node's disk really has what its trace reports as persisted. */
 function inspected(program: NodeProgram<unknown>, invariants: Invariants): NodeProgram<unknown> {
   return wrapEnv(program, (env) => withShadowDisk(env, invariants));
 }
@@ -295,8 +297,8 @@ function limitedJournal(simulation: Simulation, ops: Op[]): Journal {
 }
 
 /**
- * Heals a core permanently and requires it to serve, with a stable leader even if other nodes are running. Then the other
- * nodes rejoin.
+ * The liveness phase. It heals a core (at least a quorum of each group) and requires it to serve, with a stable leader even
+ * if other nodes are running. Then the other nodes rejoin.
  */
 function demandOfCore(
   of: {

@@ -1,3 +1,4 @@
+// The file system of a user's JavaScript program in the simulator. `turns.unsupported` ends the program without blaming it.
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { DataFile, dataPath, FileError, type Folder } from "../data-directory.ts";

@@ -12,7 +12,10 @@ const handleCalls = "read write readFile writeFile appendFile truncate stat".spl
 const refusedHandleCalls =
   "chmod chown utimes readv writev readLines readableWebStream createReadStream createWriteStream";
 
-/** `node:fs` in its three styles. An asynchronous call takes effect a millisecond later, so a kill can come first. */
+/**
+ * `node:fs` for a user's program in the simulator, with synchronous calls, callbacks and promises. An asynchronous call takes
+ * effect a millisecond later, so a kill can come first.
+ */
 export function createFs(runtime: Runtime, stdin: Readable): object {
   const { turns, timers } = runtime;
   const calls = new FileCalls(runtime);

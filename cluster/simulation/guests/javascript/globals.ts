@@ -1,3 +1,5 @@
+// The globals of a user's JavaScript program in the simulator. A refused function ends the program as unsupported when it is
+// called. "The thread's" classes are Whitewater's own, outside the program's `vm` context.
 import type { Require } from "./modules.ts";
 import { pick, type Runtime, refused, refuseRest } from "./runtime.ts";
 import { replaceDates } from "./time.ts";

@@ -12,7 +12,10 @@ import { ProgramClock } from "./time.ts";
 import { createTimers } from "./timers.ts";
 import { assertCanRunPromises, Turns } from "./turns.ts";
 
-/** Compiles a bundle once. Each guest evaluates it in a new context, which separates nodes but is no security boundary. */
+/**
+ * Compiles the bundle of a user's JavaScript program once. Each guest (one simulated process) evaluates it in a new context,
+ * which separates nodes but is no security boundary.
+ */
 export function loadJavaScript(file: string): StartGuest {
   const bundle = readFileSync(file, "utf8");
   const wrapped = `[globalThis, function (require, module, __filename, __dirname) { ${bundle}\n}]`;

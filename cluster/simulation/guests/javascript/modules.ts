@@ -1,3 +1,5 @@
+// Node's modules as a user's JavaScript program sees them in the simulator. `refuseRest` fills in the members that have no
+// deterministic replacement, and a call of one ends the program as unsupported.
 import { createRequire, isBuiltin } from "node:module";
 import { posix } from "node:path";
 import util from "node:util";

@@ -1,3 +1,5 @@
+// `process` and `console` for a user's JavaScript program in the simulator, with virtual time and nothing from this machine.
+// `turns` is the program's event loop. `refuseRest` makes a call of any other function end the program as unsupported.
 import { Console } from "node:console";
 import { Readable, Writable } from "node:stream";
 import { dataPath, homePath } from "../data-directory.ts";

@@ -5,7 +5,7 @@ import type { Callback } from "./turns.ts";
 const pure = `createHash createHmac hash Hash Hmac getHashes timingSafeEqual pbkdf2Sync scryptSync hkdfSync
   createCipheriv createDecipheriv createSecretKey`;
 
-/** `node:crypto` with seeded randomness. */
+/** `node:crypto` for a user's program in the simulator. Its randomness comes from the seed, so that a run repeats. */
 export function createCrypto({ rng, timers, turns }: Runtime): object {
   const randomFillSync = <View extends ArrayBufferView | ArrayBuffer>(
     view: View,

@@ -7,7 +7,7 @@ import type { Turns } from "./turns.ts";
 /** Where a program believes its main file to be. */
 export const mainPath = "/app/main.js";
 
-/** What the replacements of Node's modules are built on. */
+/** The state of one simulated process of a user's JavaScript program. `turns` is its event loop. */
 export type Runtime = {
   readonly host: Host;
   readonly turns: Turns;

@@ -4,7 +4,7 @@ import type { Rng } from "../../../interfaces/utilities/rng.ts";
 /** Each reading takes this long, so that two readings differ, and a loop that waits for the clock ends. */
 const readingNs = 100;
 
-/** A program's clocks. They run ahead of the simulator's while the program keeps reading them. */
+/** The clocks of a user's JavaScript program. They run ahead of the simulator's while the program keeps reading them. */
 export class ProgramClock implements Clock {
   readonly #clock: Clock;
   readonly #startNs: number;

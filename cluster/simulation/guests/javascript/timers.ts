@@ -1,3 +1,5 @@
+// Node's timers in virtual time, for a user's JavaScript program in the simulator. `turns` is the program's event loop, which
+// exits when it reads no input and no timer counts in `turns.references`.
 import { promisify } from "node:util";
 import type { Clock, Timer } from "../../../interfaces/node-env.ts";
 import type { Callback, Turns } from "./turns.ts";

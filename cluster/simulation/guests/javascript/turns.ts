@@ -49,7 +49,7 @@ export function abandonTurn(): Ending | null {
 }
 
 /**
- * The event loop of one program. A turn runs one callback, and then ticks and promises until there are none.
+ * The simulated event loop of a user's program. A turn runs one callback, and then ticks and promises until there are none.
  *
  * Programs share the thread's microtask queue, because they await promises of Node's own modules. It is empty between turns.
  */

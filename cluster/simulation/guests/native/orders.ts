@@ -1,3 +1,5 @@
+// The messages between the simulation and the thread that runs a user's program as real processes. `id` identifies one process,
+// and `folder` numbers the node's working directory, which survives restarts.
 import type { MessagePort } from "node:worker_threads";
 import type { Ending, Host } from "../guest.ts";
 

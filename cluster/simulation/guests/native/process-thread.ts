@@ -6,7 +6,7 @@ import type { Order, Report, ThreadData } from "./orders.ts";
 
 const answerMs = 60_000;
 
-/** Talks synchronously to `thread-main.ts`. */
+/** Talks synchronously to `thread-main.ts`, the thread that runs a user's program as real processes. */
 export class ProcessThread {
   readonly #file: string;
   readonly #channel = new MessageChannel();

@@ -6,7 +6,10 @@ const extension = { ns: 3e9, share: 0.1 };
 const idleWeight = 5;
 const backlogMaxNs = 1e9;
 
-/** Ties virtual time to real time, and notices when the simulation cannot keep up with it. */
+/**
+ * Ties virtual time to real time for a run with real processes, and notices when the simulation cannot keep up. The backlog
+ * grows with the time that passes, and shrinks by `idleWeight` times the time spent waiting.
+ */
 export class RealClock {
   /** Whether messages have ever waited so long for Whitewater that a correct program may have missed a time limit. */
   hasLagged = false;

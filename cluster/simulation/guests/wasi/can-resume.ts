@@ -1,3 +1,5 @@
+// Decides whether a Go program can be resumed: it leaves each wait by an exception, and later continues from its stack in
+// linear memory. Otherwise, each of its processes needs a thread to block on, which is slower.
 import { runInNewContext } from "node:vm";
 import { DataDirectory } from "../data-directory.ts";
 import { OpenFiles } from "./open-files.ts";

@@ -1,6 +1,9 @@
 /**
  * Access to the internals of Go's runtime. Go keeps its stacks in linear memory. A function's return address, arguments and
  * results are above the stack pointer.
+ *
+ * `patch-go.ts` inserts calls of these hooks into a user's Go binary. They switch goroutines as the seed decides, charge
+ * virtual time for computation, and end the program as unsupported (`refuse`) if it needs something that WASI lacks.
  */
 
 import type { Rng } from "../../../interfaces/utilities/rng.ts";

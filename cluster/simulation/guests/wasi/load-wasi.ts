@@ -1,3 +1,5 @@
+// Runs a user's WebAssembly program as a simulated process. A step runs it until it waits for input or a timer. Its clock runs
+// ahead of the simulator's while it computes, so a Go program's output stays in `unsent` until the simulator catches up.
 import { readFileSync } from "node:fs";
 import type { Timer } from "../../../interfaces/node-env.ts";
 import type { Guest, Host, StartGuest } from "../guest.ts";
@@ -15,6 +17,7 @@ const busyNsMax = 2e9;
 const leadMsMax = 1;
 /** Functions such as `os.Executable` only return this error. Many libraries ignore it, so it counts only if it ends the program. */
 const stubError = /(\b\w{1,20}:? )?(not implemented (on|for) wasip1|requires cgo)/i;
+/** A step that runs ahead by more than `resendMsMax` and sends over `copiesMax` copies per message counts as a busy loop. */
 const [copiesMax, resendMsMax] = [50, 5];
 
 /** Whether a loop has sent the same messages again and again, although no response could reach it. */

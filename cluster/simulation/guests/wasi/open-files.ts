@@ -23,7 +23,7 @@ const rightFlags = { read: 2, write: 64 };
 const appendFlag = 1;
 
 /**
- * The file descriptors of one process. All arguments and results are plain data, so that a program on another thread can
+ * The file descriptors of one WASI process. All arguments and results are plain data, so that a program on another thread can
  * call the methods too. They throw a `FileError`.
  */
 export class OpenFiles {

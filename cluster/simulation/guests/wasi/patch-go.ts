@@ -1,4 +1,7 @@
-/** Adds the exports, hooks and counters of `go-runtime.ts` to a Go binary. */
+/**
+ * Adds the exports, hooks and counters of `go-runtime.ts` to a Go WebAssembly binary, so that the simulator can preempt
+ * goroutines and charge virtual time. A step is a call or a round of a loop. A position is a jump target within a function.
+ */
 
 import { editJumps } from "./go-jumps.ts";
 import { addedHooks, firstHookCode, goroutine, hooks, stepsPerSlice } from "./go-runtime.ts";

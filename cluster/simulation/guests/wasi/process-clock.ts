@@ -13,7 +13,7 @@ const pollingNsMax = 5e6;
 /** The shortest round trip. A real process that works for longer after a message may have its reply before it sends the next. */
 const roundTripNs = 1e6;
 
-/** The time inside a process. While the process works, it runs slightly ahead of the host's. */
+/** The virtual time inside a user's WASI process. While it works, it runs slightly ahead of the host, which is the simulator. */
 export class ProcessClock {
   nowNs = 0;
   /** Whether the program has waited in a busy loop, during which no message could reach it. */

@@ -9,6 +9,7 @@ export type Waiting = {
   readonly wantsInput: boolean;
 };
 
+/** Why a user's WASI program returned control to the simulator. `hasSpun` means that it has waited in a busy loop. */
 export type Stop = (Waiting | Ending) & { readonly hasSpun?: true };
 
 /** A system call throws this to leave the program. It is not an `Error`, because collecting a stack would slow every wait. */
@@ -20,6 +21,7 @@ export class Stopped {
   }
 }
 
+/** Ends the program because it needs something that the simulator lacks. This is no evidence against the program. */
 export function refuse(call: string, more?: { readonly isDiskFull: true }): never {
   throw new Stopped({ kind: "unsupported", call, ...more });
 }

@@ -1,3 +1,5 @@
+// The thread of a WASI program that blocks when it waits. It takes turns with the simulator's thread, which serves its file
+// calls and tells it the virtual time at which each wait ends.
 import { workerData } from "node:worker_threads";
 import { FileError } from "../data-directory.ts";
 import { type End, type Request, type Response, receive, send, trimmed } from "./lockstep.ts";

@@ -36,7 +36,9 @@ const latenessNsMax = 1_000_000;
 const stacksMsMax = 10_000;
 const dayMs = 86_400_000;
 
-/** Runs a test binary in virtual time. It is the only program, so a wait just moves the clock. */
+/**
+ * Runs a Go test binary in virtual time, for `whitewater lab --seeds`. It is the only program, so a wait just moves the clock.
+ */
 export function runTest(program: Program, job: TestJob): TestRun {
   const rng = createRng(job.seed).fork("timers");
   const startMs = Date.UTC(2025, 0) + rng.int(0, dayMs);

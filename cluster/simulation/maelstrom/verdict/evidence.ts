@@ -1,3 +1,4 @@
+// The input and the results of the checks of a Maelstrom test. A call is an invocation (`call`) with its completion (`end`).
 import type { Anomaly, CheckOptions, Op, Verdict } from "porcupine-ts";
 import { type Exchange, exchangesIn } from "porcupine-ts/internal";
 import type { CheckerResult } from "../../../../reports/result.ts";

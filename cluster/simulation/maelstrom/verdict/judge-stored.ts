@@ -6,7 +6,7 @@ import { checkHistory } from "../../simulator/check-simulated.ts";
 import { type Config, configKeys, configSchema } from "../config.ts";
 import { judgeCalls } from "./judge.ts";
 
-/** Repeats the checks that a stored run's files allow. `given` overrides options, by checker. */
+/** For `whitewater check` on a Maelstrom run: repeats the checks that its files allow. `given` overrides options, by checker. */
 export function judgeStored(
   system: object,
   ops: readonly Op[],

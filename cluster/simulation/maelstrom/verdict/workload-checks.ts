@@ -15,6 +15,10 @@ import {
 } from "./evidence.ts";
 import { judgeSet } from "./sets.ts";
 
+/**
+ * The check of each Maelstrom workload. `results` follow Maelstrom's rules, and `stricter` findings fail a run only with
+ * `--strict`. `calls` pair each invocation with its completion, and `finals` are the successful final reads or polls.
+ */
 export const workloadChecks: Readonly<Record<WorkloadName, (evidence: Evidence) => Judgement>> = {
   echo: judgeEcho,
   "unique-ids": judgeIds,

@@ -3,11 +3,14 @@ import { type NodeProgram, wrapEnv } from "../../../interfaces/program.ts";
 
 type Hold = { readonly fits: (frame: SentFrame) => boolean; readonly sends: (() => void)[] };
 
-/** Lets a repro hold back individual messages, whereas a cut link would stop all of them. */
+/**
+ * Lets a repro (a script that reproduces a planted bug) hold back single frames, the messages between nodes. A cut link would
+ * stop all of them.
+ */
 export class HeldFrames {
   #holds: readonly Hold[] = [];
 
-  /** Implements `ReproHarness.hold`. */
+  /** Holds the frames that match `fits`. The returned function sends them, and ends the hold. */
   hold(fits: Hold["fits"]): () => void {
     const hold: Hold = { fits, sends: [] };
     this.#holds = [...this.#holds, hold];

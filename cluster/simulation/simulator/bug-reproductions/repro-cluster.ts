@@ -23,7 +23,10 @@ export type ReproClusterOptions = Omit<WorldOptions<unknown>, "onTrace"> & {
 /** The state of a running node according to its trace. */
 type Seen = { role: string; term: number; lastApplied: number };
 
-/** A simulated cluster that a repro controls. `ReproHarness` describes the actions. */
+/**
+ * A simulated cluster under the control of a repro, which is a script that reproduces a planted bug. `ReproHarness` documents
+ * each action.
+ */
 export class ReproCluster extends ScriptedCluster implements ReproHarness {
   /** Everything that the clients observed, in time order. */
   readonly ops: Op[] = [];
@@ -52,6 +55,7 @@ export class ReproCluster extends ScriptedCluster implements ReproHarness {
     return holds();
   }
 
+  /** Waits for a condition that the script depends on. Gives up on this seed after 8 s of virtual time. */
   must(holds: () => boolean, what: string): void {
     if (!this.until(holds, 8000)) throw new NotSetUp(what);
   }
@@ -86,6 +90,7 @@ export class ReproCluster extends ScriptedCluster implements ReproHarness {
     return this.#seen.get(node)?.lastApplied ?? 0;
   }
 
+  /** Gives these nodes the shortest election timeout and the others the longest, so that one of them wins. */
   favour(...nodes: readonly NodeName[]): void {
     this.#favoured = nodes;
   }

@@ -32,7 +32,10 @@ type ReproRequest = {
 const recoverWithinMs = 10_000;
 const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
 
-/** Runs one repro with one seed, heals the cluster, requires it to recover, and checks the observations. */
+/**
+ * Runs a repro (a script that reproduces a planted bug) with one seed, and checks the traces and the history. For the
+ * `append-list` model, it also heals the cluster and requires it to recover.
+ */
 export function runRepro({ repro, system, bug, seed }: ReproRequest): ReproRun {
   const model = repro.model ?? "append-list";
   const program = bug?.bug

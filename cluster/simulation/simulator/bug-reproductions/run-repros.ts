@@ -8,7 +8,7 @@ import { repros as twoPhaseCommit } from "../../built-in/two-phase-commit/repros
 import { repros as znodes } from "../../built-in/znodes/repros.ts";
 import { runRepro } from "./run-repro.ts";
 
-/** A repro relies on timing, so it may need another seed. */
+/** A repro is a script that reproduces a planted bug in the simulator. It relies on timing, so it may need another seed. */
 export const seeds: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8];
 
 /** The repros of each system that has any. */

@@ -25,6 +25,7 @@ export function simDriver(): Simulator {
 /** The same world, paced by the real clock for real processes. Its runs do not repeat, so it cannot run them without files. */
 export function realTimeDriver(): Omit<Simulator, "simulate"> {
   const { simulate: _, ...driver } = simDriver();
+  // A real process reads the machine's clock, which a simulated clock fault cannot skew.
   const possible = [...capabilities].filter((one) => one !== "clock");
   return { ...driver, name: "process", capabilities: new Set(possible) };
 }

@@ -18,7 +18,7 @@ import { Comparison, isRepeatable, repeat } from "../compare-runs.ts";
 import type { SimPlan } from "../sim-plan.ts";
 import type { Simulated } from "../simulate.ts";
 
-/** Runs and checks one seed. Throws a `DivergenceError` if its repetitions differ. */
+/** Runs and checks one seed of a sweep, without writing files. Throws a `DivergenceError` if its repetitions differ. */
 export function runSeed(
   plan: SimPlan,
   seed: number,

@@ -16,7 +16,10 @@ import type { PendingRequest } from "./pending-requests.ts";
 import { between, isDrawn, type Source } from "./random-draws.ts";
 import type { Incarnation, SimNode } from "./sim-node.ts";
 
-/** Connects the clients to the nodes. Cuts and link faults do not affect clients. Only message loss and late requests do. */
+/**
+ * Carries the clients' requests to the simulated nodes, and their responses back. Partitions and link faults do not affect
+ * clients. Only the `lose-messages` and `late-requests` faults do.
+ */
 export class SimClients implements Requester {
   readonly engine: Engine;
   readonly codecs: boolean;
@@ -94,7 +97,7 @@ class Exchange implements SimEvent, PendingRequest {
   #phase: Phase = "to-node";
   #request: Request | null = null;
   #node: SimNode | null = null;
-  /** The incarnation that the connection leads to, or null if none has listened yet. */
+  /** The node's process (from one start to its end) that the connection leads to, or null if none has listened yet. */
   #incarnation: Incarnation | null = null;
   #deadlineNs = 0;
   #isReplyLost = false;

@@ -1,3 +1,4 @@
+// The simulator's clocks and timers. An incarnation is a node's process, from one start to the next exit or kill.
 import type { Clock, Timer } from "../../../interfaces/node-env.ts";
 import type { Engine } from "./engine.ts";
 import type { SimEvent } from "./event-queue.ts";

@@ -105,6 +105,7 @@ export function createControl({
       toNode(name, done, (node) => {
         if (node.incarnation === null) node.disk.contents.wipe();
       }),
+    // This changes nothing. `toNode` only validates the name and defers the callback.
     counters: (name, done) =>
       toNode(
         name,

@@ -1,3 +1,4 @@
+// Implements the `late-messages` fault. A frame is a message between nodes, and a link's shape has the settings of its faults.
 import type { LinkShape } from "../../../interfaces/link-shape.ts";
 import type { Json, Timer } from "../../../interfaces/node-env.ts";
 import { withoutId } from "../../built-in/node-runtime/network/record-messages.ts";

@@ -5,7 +5,8 @@ import { below, isDrawn, type Source } from "./random-draws.ts";
 import type { SimNode } from "./sim-node.ts";
 
 /**
- * Holds back some of the clients' requests. It never duplicates one: if a node rejected a request and then executed its copy,
+ * Implements the `late-requests` fault, which holds back some of the clients' requests.
+ * It never duplicates one: if a node rejected a request and then executed its copy,
  * the client would have recorded a failure for an operation that took effect.
  */
 export class LateRequests {

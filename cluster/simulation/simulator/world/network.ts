@@ -1,3 +1,5 @@
+// The simulated network. A frame is a message between nodes. A link's shape has the settings of its faults, such as loss or
+// delay. A clog holds frames until it is healed, and a limiter enforces the bandwidth of `throttle-links`.
 import { addTo } from "../../../interfaces/counters.ts";
 import type { LinkShape } from "../../../interfaces/link-shape.ts";
 import type { Json, Network, NodeName, TraceRecord } from "../../../interfaces/node-env.ts";
@@ -296,6 +298,7 @@ class Frame implements SimEvent {
     const { nowNs } = this.#engine.queue;
     const takesNs = this.#network.bytesOf(this.content) * Number(link.shape?.["nsPerByte"]);
     limiter.freeNs = Math.max(limiter.freeNs, nowNs) + Math.ceil(takesNs);
+    // `throttle-links` counts as effective only if it delayed a message by 20 ms or more.
     if (limiter.freeNs - nowNs >= 20e6) addTo(link.from.counters, "nsPerByte.hit", 1);
     this.stage = "limited";
     limiter.waiting.add(this);

@@ -1,3 +1,4 @@
+// Turns the nodes' trace records and messages into named events, for fault triggers and the event coverage report.
 import type { Json, Network, NodeName, TraceRecord } from "../../../interfaces/node-env.ts";
 import type { NodeStatus } from "../../../interfaces/system.ts";
 

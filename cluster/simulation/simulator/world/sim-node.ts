@@ -72,6 +72,7 @@ export class SimNode {
   incarnation: Incarnation | null = null;
   loss: MessageLoss = noLoss;
   readonly traffic = { requests: 0, lost: 0 };
+  /** The crash point at which a fault will kill the node, such as `before-append`, or null. */
   armed: string | null = null;
   readonly #queue: EventQueue;
   #starts = 0;

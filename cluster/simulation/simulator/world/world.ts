@@ -1,3 +1,5 @@
+// Assembles a simulated cluster from its nodes, network, disks and clocks. An incarnation is a node's process, from one start
+// to the next exit or kill. A frame is a message between nodes.
 import type { Recorded } from "../../../../nemesis/actor/exact-replay.ts";
 import type { WorldState } from "../../../../nemesis/probes/state-probe.ts";
 import type { ClientTraffic, Control } from "../../../interfaces/control.ts";
@@ -45,7 +47,7 @@ export type WorldOptions<Rules> = {
   readonly codecs: boolean;
   /** Whether each link and client has its own random stream, so that extra traffic on one does not change the delays of others. */
   readonly separatesStreams?: boolean;
-  /** Present if the nodes run a user's program. */
+  /** Present if the nodes run a user's program. It fires the events, either under a watchdog or in step with real time. */
   readonly pace?: Pace | undefined;
   /** Receives the record itself rather than a copy, and must not modify it. */
   readonly onTrace?: (node: NodeName, inc: number, record: TraceRecord) => void;

@@ -63,7 +63,7 @@ export class DiskQueue {
     this.#background = background;
   }
 
-  /** Opens the port for one incarnation. */
+  /** Returns the disk as one process of the node sees it. `comeTo` kills that process if a `crash-point` fault waits there. */
   open(incarnation: Incarnation): Disk {
     const { node } = incarnation;
     this.#end = new Call(this.#engine, incarnation, () => this.#onEnd(incarnation));

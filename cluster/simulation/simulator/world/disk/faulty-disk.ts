@@ -11,7 +11,10 @@ type SimFile = {
   synced: number;
 };
 
-/** The contents of one node's disk, and the faults that its `shape` causes. It does not model time. */
+/**
+ * The contents of one node's simulated disk. `shape` has the settings of the active `disk` fault, or is null. It does not model
+ * time. A torn record is cut short, and a rotten record is complete but corrupted.
+ */
 export class FaultyDisk {
   shape: DiskShape | null = null;
   readonly #rng: Rng;
