@@ -19,7 +19,10 @@ type Definition = Omit<System, Optional | Derived> &
   Partial<Pick<System, Optional>> &
   Pick<Program, "program"> & { readonly bugs: Families };
 
-/** Completes the system that the module at `url` defines. `program.ts` and `bugs/FAMILY.ts` are next to that module. */
+/**
+ * Adds the defaults to a built-in system, and lists its planted bugs. `url` is the system's module. `program.ts` and
+ * `bugs/FAMILY.ts` must be next to it.
+ */
 export function defineSystem(url: string, { program, ...definition }: Definition): ProgramSystem {
   return {
     guarantees: { unpromisedFaults: [], survivesDataLoss: false, allowsRestartAll: true },

@@ -1,3 +1,5 @@
+// Helpers for protocol watches, which check a built-in system's invariants on its traces. A story is the timeline of events
+// with which a report explains a violation.
 import type { Anomaly, CheckResult, Op } from "porcupine-ts";
 import type { Story, StoryEvent } from "porcupine-ts/internal";
 import type { NodeName } from "../../interfaces/node-env.ts";

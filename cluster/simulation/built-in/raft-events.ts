@@ -1,7 +1,7 @@
 /** The events of sending messages of these types, which are separated by spaces. */
 export const sent = (types: string): string[] => types.split(" ").map((type) => `send ${type}`);
 
-/** What every system that is built on Raft can show. */
+/** The protocol events of every system that is built on Raft. Fault triggers can wait for them. */
 export const raftEvents: readonly string[] = [
   ..."start follower candidate leader deposed vote config".split(" "),
   ..."append truncate persisted commit apply snapshot".split(" "),

@@ -1,3 +1,4 @@
+// Helpers for the scripts that reproduce planted bugs of kvsrv and raft-kv. `stage` is the simulated cluster.
 import type { Call, HarnessClient, ReproHarness } from "../../interfaces/bug-repro.ts";
 
 /** Drops one direction of the traffic between n1 and its clients while `begin` sends, and for a given time afterwards. */

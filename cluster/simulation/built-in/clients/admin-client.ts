@@ -2,7 +2,7 @@ import type { Outcome, Request } from "../../../interfaces/node-env.ts";
 import type { AdminCommand, GiveOrder, OrderAnswer } from "../../../interfaces/system.ts";
 import { fieldsOf } from "../body-fields.ts";
 
-/** Implements `System.order` with `POST /transfer` and `POST /members`. */
+/** Sends an admin command (`System.order`) to raft-kv: a leadership transfer, or a change of its members. */
 export const giveKvOrder: GiveOrder = (env, to, order, timeoutMs, done) => {
   env.requester.request(to, formatOrder(order), timeoutMs, (outcome) =>
     done(adminOutcome(outcome)),

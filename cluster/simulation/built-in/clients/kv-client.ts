@@ -22,6 +22,7 @@ const openers: Readonly<Record<string, Opener>> = {
   "fenced-lock": openFencedLock,
 };
 
+/** Opens a client of a built-in key-value store. It maps a model's operations to calls of the clerk, which sends and retries. */
 export function openKvClient(
   model: string,
   context: ClientContext,

@@ -1,3 +1,4 @@
+// The client of the `mutex` and `fenced-lock` models. Its gets and puts go through the clerk, the retrying key-value client.
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { ClientContext, Completion } from "../../../interfaces/system.ts";
 import type { Clerk, OnCompletion } from "./retrying-clerk.ts";

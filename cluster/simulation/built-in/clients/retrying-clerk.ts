@@ -1,3 +1,5 @@
+// The client of the built-in key-value stores, called the clerk as in MIT 6.5840. A call's doubt is the error of its first
+// attempt that may have taken effect. A call that runs out of time is `info` if it has a doubt, and otherwise `fail`.
 import type { NodeName, Outcome, Request } from "../../../interfaces/node-env.ts";
 import type { ClientContext } from "../../../interfaces/system.ts";
 import { createRng, type Rng } from "../../../interfaces/utilities/rng.ts";

@@ -9,7 +9,7 @@ const pauseMs = 100;
 export type Answer = Completion & { readonly value?: Fields };
 
 /**
- * A clerk for requests that must not be executed twice. It tries another node only while every attempt definitely had no
+ * A client for requests that must not be executed twice. It tries another node only while every attempt definitely had no
  * effect (not sent, or 421). 200 is `ok`, 400 and 409 are `fail`, and anything else is `info`.
  */
 export class OnceClerk {

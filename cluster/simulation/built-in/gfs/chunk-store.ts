@@ -10,6 +10,7 @@ export type Replica = {
   readonly serial: number;
   readonly data: string;
 };
+/** A replica with its checksum. In the file, a record that is only a number drops the replica with that ID. */
 type Stored = Replica & { readonly checksum: number };
 
 const file = "chunks";

@@ -1,3 +1,5 @@
+// A chunkserver of the built-in GFS. `env.reach` marks a step at which the `crash` fault can kill the node. A `seal` message
+// makes it copy a chunk to the replicas of the next version, after which it rejects mutations of the old one.
 import type { NodeEnv, NodeName, Response } from "../../../interfaces/node-env.ts";
 import { outcomeUnknown } from "../responses.ts";
 import { ChunkStore, type Replica, withText } from "./chunk-store.ts";

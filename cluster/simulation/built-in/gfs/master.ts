@@ -3,7 +3,10 @@ import { notLeader, outcomeUnknown } from "../responses.ts";
 import type { MasterCall, ToMaster } from "./messages.ts";
 import { type MasterParts, Placer } from "./placer.ts";
 
-/** The leader of the operation log is the master. It serves clients, and has a placer for the duration of its term. */
+/**
+ * The GFS master, which is the Raft leader of the operation log. It serves the clients' namespace requests. For each term it
+ * creates a placer, which grants leases and re-replicates chunks.
+ */
 export class Master {
   readonly #parts: MasterParts;
   #placer: Placer | null = null;

@@ -20,6 +20,7 @@ type Move = { readonly begunMs: number; next: Placement | null; readonly copied:
 
 /** The chunks of a chunkserver that is silent for this long are copied to other chunkservers. */
 const silentMs = 700;
+/** A move that has not finished after this long starts again with a new version. */
 const moveMs = 700;
 
 /**

@@ -23,7 +23,10 @@ type Held = { readonly version: number; readonly isSound: boolean; readonly time
 type Acted = { readonly node: NodeName; readonly version: number; readonly time: number };
 type Found = Breach<keyof typeof invariantTexts>;
 
-/** Tracks which node acts as the primary of each chunk, and which nodes store the chunk. */
+/**
+ * The `chunks` check of the built-in GFS. From the traces, it tracks each chunk's primary and replicas. A node traces `asked`
+ * before it checks its lease and `primary` afterwards, so only a primary that was asked after its successor acted is wrong.
+ */
 export class ChunkWatch implements ProtocolWatch {
   readonly #askedAt = new Map<NodeName, number>();
   /** For each chunk, the first node that acted as primary in its highest version. */

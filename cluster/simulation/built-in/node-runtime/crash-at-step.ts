@@ -1,3 +1,4 @@
+// Implements the `crash` fault on a real node. A request to `crashPath` names the step. The ports are the node's I/O functions.
 import type { NodeEnv } from "../../../interfaces/node-env.ts";
 import { crashPath } from "../../../interfaces/node-launch.ts";
 

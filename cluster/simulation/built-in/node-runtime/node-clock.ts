@@ -4,7 +4,7 @@ import { createHostClock } from "../../../interfaces/utilities/host-clock.ts";
 
 export type NodeClock = Clock & { setWallClock(setting: ClockSetting): void };
 
-/** The host's clocks. Only the wall clock can be skewed, never `now` or a timer. */
+/** The clocks of a real node. The `clock` fault skews only the wall clock, never `now` or a timer. */
 export function createNodeClock(originNs: number): NodeClock {
   const host = createHostClock(originNs);
   let wallMs = host.wallMs;

@@ -69,6 +69,10 @@ export function runNode<Rules>(program: NodeProgram<Rules>, rules: Rules): void 
   );
 }
 
+/**
+ * Applies the driver's commands. `clock` skews the wall clock. After `stayWith`, the process exits when its connection to that
+ * socket closes, instead of when standard input does.
+ */
 function obeyCommands(clock: NodeClock, exitWithStdin: boolean): void {
   let endsWithStdin = exitWithStdin;
   const lines = createInterface({ input: process.stdin });

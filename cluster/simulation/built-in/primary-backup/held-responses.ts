@@ -4,7 +4,10 @@ type Respond = (response: Response) => void;
 
 type Held = { readonly index: number; readonly response: Response; readonly respond: Respond };
 
-/** Responses that are computed but must not be sent yet, in the order of their operations. */
+/**
+ * The responses that a primary has computed but must not send until no failover can undo them, in the order of their
+ * operations.
+ */
 export class HeldAnswers {
   /** The last operation whose response was released. */
   answered: number;

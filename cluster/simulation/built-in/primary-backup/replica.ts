@@ -1,3 +1,6 @@
+// A view names the primary and the backup, and only the arbiter node changes it. `view.since` is the view in which the primary
+// took over. A follower is the node that the primary streams to: its backup, or a node that is about to become it. A `look`
+// message requests the view. `env.reach` marks a step at which the `crash` fault can kill the node.
 import type { Json, NodeEnv, NodeName, Response } from "../../../interfaces/node-env.ts";
 import { compactWithin } from "../../../interfaces/utilities/sized-values.ts";
 import { notLeader } from "../responses.ts";

@@ -1,3 +1,5 @@
+// A view names the primary and the backup, and the arbiter node decides it. A follower is the current or future backup. A stamp
+// is the time and random tag that the primary chose for a write.
 import type { Disk, Response } from "../../../interfaces/node-env.ts";
 import type { Operation, Stamp, View } from "./view.ts";
 

@@ -3,7 +3,10 @@ import type { KvMachine } from "../versioned-store/state-machine.ts";
 import { answerGet, answerReply } from "../versioned-store/store-requests.ts";
 import type { Operation, Stamp } from "./view.ts";
 
-/** The versioned store, in which each key also has the stamp of its last write. */
+/**
+ * The versioned store, in which each key also has the stamp of its last write: a time and a random tag. A backup cannot compute
+ * a stamp, so its state diverges unless it uses the primary's.
+ */
 export class StampedStore {
   /** A hash of all writes so far, with their stamps and replies. It is equal on nodes in the same state. */
   digest = 0;

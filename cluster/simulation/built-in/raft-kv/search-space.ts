@@ -10,6 +10,10 @@ export const defaultTiming: Timing = {
   recoveryMs: 20_000,
 };
 
+/**
+ * What a search may choose for raft-kv. A value that is listed several times is more likely. `timing` returns null for options
+ * with which Raft need not make progress.
+ */
 export const search: SearchSpace = {
   workloads: ["sim-default", "sim-busy", "sim-append", "sim-lease-lock", "sim-members"],
   options: {

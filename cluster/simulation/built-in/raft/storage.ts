@@ -1,3 +1,5 @@
+// A Raft node's write-ahead log and snapshot file. A persist has the changes of one step of the core. The hard state is the
+// term and the vote. A compaction replaces both files with a new snapshot and the log after it.
 import type { FileContent, Json, NodeEnv } from "../../../interfaces/node-env.ts";
 import type { Compaction, Persist } from "./core/inputs-and-effects.ts";
 import { RaftLog } from "./core/log.ts";

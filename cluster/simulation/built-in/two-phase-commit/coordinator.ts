@@ -1,3 +1,4 @@
+// A site owns a share of the keys, and is a Raft group. `env.reach` marks a step at which the `crash` fault can kill the node.
 import type { Json, NodeEnv, Response } from "../../../interfaces/node-env.ts";
 import type { RaftNode } from "../raft/raft-node.ts";
 import { notLeader } from "../responses.ts";

@@ -1,5 +1,6 @@
 import type { Json } from "../../../interfaces/node-env.ts";
 
+/** The participants in two-phase commit. Each site owns a share of the keys. */
 export const sites = ["A", "B", "C"] as const;
 export type Site = (typeof sites)[number];
 
@@ -48,7 +49,7 @@ export type TransactionRecord = {
   readonly call?: Json;
 };
 
-/** The steps at which the `crash` fault can kill the coordinator, followed by those for the leader of a site. */
+/** The protocol steps (unrelated to `Step`) at which the `crash` fault can kill the coordinator, and then a site's leader. */
 export const steps = [
   "after-prepare",
   "before-decision",

@@ -1,3 +1,5 @@
+// A site is a participant in two-phase commit: a Raft group that owns a share of the keys. `notifyAgain` relays a message
+// through every node. `env.reach` marks a step at which the `crash` fault can kill the node.
 import type { NodeEnv } from "../../../interfaces/node-env.ts";
 import type { Groups } from "./groups.ts";
 import type { Site, ToCoordinator, ToSite } from "./messages.ts";

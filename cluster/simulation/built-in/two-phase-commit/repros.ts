@@ -1,3 +1,4 @@
+// Scripts that reproduce the planted bugs in the simulator, each under the ID of its bug. `stage` is the simulated cluster.
 import type { BugRepro, Call, ReproHarness, SentFrame } from "../../../interfaces/bug-repro.ts";
 import type { Site, Step } from "./messages.ts";
 import { createSiteMap } from "./site-map.ts";

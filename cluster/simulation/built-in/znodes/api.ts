@@ -1,3 +1,4 @@
+// The API of the built-in ZooKeeper-style service. A zxid identifies a write and its position in the order of all writes.
 import type { Json } from "../../../interfaces/node-env.ts";
 
 /** The body of `POST /znodes`. */

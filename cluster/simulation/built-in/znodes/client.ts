@@ -1,3 +1,5 @@
+// The client of the built-in ZooKeeper-style service. `xid` numbers its calls, and `seen` is the highest zxid (position in the
+// order of writes) that it has seen. `move-session` switches servers, and `drop-session` also abandons the session.
 import type { Client, ClientContext, Completion, Invocation } from "../../../interfaces/system.ts";
 import { type Answer, OnceClerk } from "../clients/send-once.ts";
 import type { Call, Result, WatchEvent } from "./api.ts";

@@ -1,3 +1,5 @@
+// Scripts that reproduce the planted bugs in the simulator, each under the ID of its bug. `stage` is the simulated cluster.
+// `stage.favour` gives nodes the shortest election timeout, so that one of them becomes the leader.
 import type { BugRepro, HarnessClient, ReproHarness } from "../../../interfaces/bug-repro.ts";
 
 /** `writer` has a session at the leader, n1, and has created `k`. `reader` has a session at n2, and watches `k`. */

@@ -1,3 +1,4 @@
+// As in ZooKeeper, an xid numbers the calls of a client, and a zxid is a position in the order of all writes.
 import type { Role } from "../raft/core/raft-state.ts";
 import type { WatchEvent } from "./api.ts";
 

@@ -1,3 +1,4 @@
+// As in ZooKeeper, an xid numbers the calls of a client, and a zxid is a position in the order of all writes.
 import type { Json, NodeEnv, Response } from "../../../interfaces/node-env.ts";
 import type { NodeConfig } from "../../../interfaces/program.ts";
 import { raftOptionsDefault } from "../raft/core/raft-options.ts";
@@ -29,6 +30,7 @@ type Waiting = {
 const tickMs = 200;
 /** A session expires after this many ticks without a request. */
 const sessionTicks = 8;
+/** A forwarded call that is not applied within this many ticks gets the response `outcome-unknown`. */
 const waitTicks = 10;
 
 /** One server. It serves reads from its own tree, and responds to a write when it applies the write from the log. */

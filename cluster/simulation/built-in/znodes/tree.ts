@@ -4,7 +4,10 @@ import type { StateMachine } from "../raft/raft-node.ts";
 import type { Command, Result } from "./api.ts";
 import type { TreeRules } from "./rules.ts";
 
-/** A tuple, because field names would make up half of a snapshot. */
+/**
+ * `mzxid` is the zxid of the last write, and `owner` the session of an ephemeral znode. It is a tuple, because field names
+ * would make up half of a snapshot.
+ */
 type Znode = readonly [value: Json, version: number, mzxid: number, owner: string | null];
 type Session = { xid: number; ephemerals: readonly string[] };
 type Saved = [

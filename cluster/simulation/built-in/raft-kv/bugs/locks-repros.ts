@@ -1,3 +1,4 @@
+// Scripts that reproduce the planted bugs in the simulator, each under the ID of its bug. `stage` is the simulated cluster.
 import type { BugRepro, Call } from "../../../../interfaces/bug-repro.ts";
 import { ledByN1 } from "./repro-scripts.ts";
 

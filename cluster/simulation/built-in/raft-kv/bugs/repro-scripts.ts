@@ -1,3 +1,5 @@
+// Helpers for repros, the scripts that reproduce planted bugs in the simulator. `stage` is the simulated cluster, and
+// `stage.favour` gives nodes the shortest election timeout, so that one of them becomes the leader.
 import type { BugRepro, ReproHarness } from "../../../../interfaces/bug-repro.ts";
 
 /** Builds a repro that starts when n1 is the leader. By default, it uses three nodes and shows an anomaly. */

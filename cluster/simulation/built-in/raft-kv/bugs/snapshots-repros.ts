@@ -1,3 +1,5 @@
+// Scripts that reproduce the planted bugs in the simulator, each under the ID of its bug. `stage` is the simulated cluster.
+// `stage.favour` gives nodes the shortest election timeout, so that one of them becomes the leader.
 import type { BugRepro } from "../../../../interfaces/bug-repro.ts";
 import { goOnWithout, growTail, killAmidSnapshots, ledByN1 } from "./repro-scripts.ts";
 

@@ -3,7 +3,7 @@ import type { HardState } from "./persistent-state.ts";
 import type { Raft } from "./raft-state.ts";
 
 /**
- * Returns what must be persisted: everything that changed, including the hard state unless `isSame`. This is computed in one
+ * Returns what must be persisted: everything that changed, including the term and vote unless `isSame`. This is computed in one
  * place so that no handler can forget it. A vote lost in a crash could be cast twice in one term (§5.2).
  */
 export function persistChanges(raft: Raft, isSame: boolean): Persist | null {

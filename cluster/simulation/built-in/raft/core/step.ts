@@ -36,7 +36,10 @@ import {
 import { onInstallSnapshot } from "./snapshots/install-snapshot.ts";
 import { onSnapshotTaken, takeSnapshotWhenDue } from "./snapshots/take-snapshot.ts";
 
-/** With entries that await a snapshot and those a deposed leader leaves, the log stays below 8 × `snapshotEntriesMax`. */
+/**
+ * A leader rejects proposals once this many times `snapshotEntriesMax` entries are uncommitted. With entries that await a
+ * snapshot and those a deposed leader leaves, the log stays below 8 × `snapshotEntriesMax`.
+ */
 const uncommittedSnapshots = 4;
 
 /** Returns the latest time at which the node needs its next `time` input. */

@@ -6,7 +6,7 @@ import { Memberships } from "./memberships.ts";
 import { NodeView } from "./node-view.ts";
 import { Book } from "./violation-log.ts";
 
-/** Everything that the traces have shown so far. */
+/** Everything that the traces have shown so far, for the checks of Raft's invariants. `book` collects the violations. */
 export class ClusterView {
   readonly book: Book = new Book();
   readonly entries: EntryTable = new EntryTable();

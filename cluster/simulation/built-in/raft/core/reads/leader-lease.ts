@@ -3,7 +3,8 @@
  * timeout. Once a majority has responded to a round, no other node can therefore be leader for that long after the round was
  * sent, minus the clock drift. Only monotonic clocks are used.
  *
- * A transfer cancels the lease, because voters make an exception for its target.
+ * A round is a numbered broadcast of heartbeats. A leadership transfer cancels the lease,
+ * because voters make an exception for its target.
  */
 import { ackedRoundOf, reachedByQuorum } from "../quorum.ts";
 import type { Raft } from "../raft-state.ts";

@@ -22,7 +22,7 @@ function takeExecution(raft: Raft): Execution {
   return { index, entry: raft.log.entryAt(index), ticket: takeProposal(raft, index) };
 }
 
-/** Removes and returns the call that waits for an entry, or returns null. */
+/** Removes the client's call that waits for an entry, and returns the ticket that identifies it, or null. */
 function takeProposal({ proposals }: Raft, index: Index): Ticket {
   // Entries are applied in order, so a matching proposal is first in the list.
   if (proposals[0]?.index === index) return proposals.shift()?.ticket ?? null;

@@ -1,3 +1,5 @@
+// Checks Raft's invariants on `commit` and `apply` trace records. `isPartial` means that a trace has a gap, and `isForgiven`
+// that a fault destroyed data on the node's disk. Both suspend the checks that could then blame a correct node.
 import type { Index, Term } from "../../core/persistent-state.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import type { Applied } from "../entry-table.ts";

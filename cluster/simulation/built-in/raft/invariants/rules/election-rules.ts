@@ -1,3 +1,5 @@
+// Checks Raft's invariants on terms, roles and votes in the traces. `isPartial` means that a trace has a gap, and `isForgiven`
+// that a fault destroyed data on the node's disk. Both suspend the checks that could then blame a correct node.
 import type { NodeName } from "../../../../../interfaces/node-env.ts";
 import type { Term } from "../../core/persistent-state.ts";
 import type { Role } from "../../core/raft-state.ts";

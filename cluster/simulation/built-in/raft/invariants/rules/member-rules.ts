@@ -1,3 +1,5 @@
+// Checks Raft's membership invariants on the traces. `claimed` is the membership that a node says it uses. `isPartial` means
+// that a trace has a gap, and `isForgiven` that a fault destroyed data on the node's disk.
 import type { NodeName } from "../../../../../interfaces/node-env.ts";
 import type { Term } from "../../core/persistent-state.ts";
 import type { ClusterView } from "../cluster-view.ts";

@@ -11,6 +11,7 @@ type PersistedRecord = {
   readonly index: Index;
 };
 
+/** Handles a `persisted` trace record. It notes what is now durable, and checks that no vote was changed or withdrawn. */
 export function onPersisted(view: ClusterView, node: NodeView, record: PersistedRecord): void {
   const { durableTerm, votedFor, index } = record;
   // The disk preserves order, so a vote of an earlier term was written before or with this record.

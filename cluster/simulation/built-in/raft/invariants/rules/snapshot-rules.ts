@@ -1,3 +1,4 @@
+// Checks Raft's invariants on `snapshot` and `restored` trace records. `isPartial` means that a trace has a gap.
 import type { Index, Term } from "../../core/persistent-state.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import type { NodeView, SavedState } from "../node-view.ts";

@@ -1,3 +1,5 @@
+// Checks that a Raft node restarts with everything that it had traced as persisted. A node is exempt if its trace has a gap
+// (`isPartial`), or if a fault destroyed data on its disk (`isForgiven`).
 import type { NodeName } from "../../../../../interfaces/node-env.ts";
 import type { Index, Term } from "../../core/persistent-state.ts";
 import type { ClusterView } from "../cluster-view.ts";
