@@ -21,7 +21,7 @@ export type BugRepro = {
     readonly checker: string;
     readonly options: Readonly<Record<string, unknown>>;
   }[];
-  /** Called at boot. When it returns, all remaining faults are healed and every node must recover. */
+  /** Called at boot. For `append-list`, the remaining faults are then healed, and every node must recover. */
   script(stage: ReproHarness): void;
 };
 

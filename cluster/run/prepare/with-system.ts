@@ -30,7 +30,7 @@ export function isProgramFile(file: string): boolean {
   return existsSync(file) && "bin" in mappingIn(parseYamlSource(file, readText(file)).value);
 }
 
-/** Returns the text of a workload file. For a system file, returns its default workload and adds the system to the systems. */
+/** Returns the text of a workload file. For a system file, returns its default workload and adds the system to the registries. */
 export function withSystem(
   { file, text }: NamedFile,
   registries: WithSystems,
@@ -68,7 +68,7 @@ export function hasOwnSystem({ file, text }: NamedFile): boolean {
   return isMapping(mappingIn(parseYamlSource(file, text).value)["system"]);
 }
 
-/** Adds this file's system to the systems, and returns the text of its default workload. */
+/** Adds this file's system to the registries, and returns the text of its default workload. */
 export function addSystem(
   path: string,
   registries: WithSystems,

@@ -10,7 +10,7 @@ export type Answer = Completion & { readonly value?: Fields };
 
 /**
  * A client for requests that must not be executed twice. It tries another node only while every attempt definitely had no
- * effect (not sent, or 421). 200 is `ok`, 400 and 409 are `fail`, and anything else is `info`.
+ * effect (not sent, or 421). 200 is `ok`. 400, 409, a last 421 and an unsent request are `fail`, and the rest is `info`.
  */
 export class OnceClerk {
   /** The node for the next attempt. */
