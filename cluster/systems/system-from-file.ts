@@ -26,7 +26,7 @@ import { operationsOf, type SystemFile } from "./system-file.ts";
 import { environmentOf } from "./used-environment.ts";
 
 /**
- * Turns a system file into a system. Anything that its nodes do not report stays unknown. `runs` holds the clients of each run,
+ * Makes a `System` of a parsed file. Anything that its nodes do not report stays unknown. `runs` holds the clients of each run,
  * by the addresses that they share.
  */
 export function systemFromFile(
