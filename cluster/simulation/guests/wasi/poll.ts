@@ -17,6 +17,10 @@ const subscriptionBytes = 48;
 const eventBytes = 32;
 const types = { clock: 0, read: 1 };
 
+/**
+ * `list`, `events` and `out` are addresses in the program's memory: of `count` subscriptions, of the room for their events, and of
+ * the number of events. The layouts are `subscription` and `event` of WASI preview 1.
+ */
 export function readPoll(
   process: Process,
   list: number,
@@ -39,7 +43,7 @@ export function readPoll(
       let ready = 0;
       for (const { at, dueNs, isInput } of subscriptions) {
         if (isInput ? !files.hasInput() : dueNs > clock.nowNs) continue;
-        // The program's tag, no error and the type, the available bytes, and no flags.
+        // Four fields of 64 bits: the program's tag, the type above 16 bits without an error, the available bytes, and no flags.
         const fields = [memory.get64(at), memory.get8(at + 8) << 16, 1, 0];
         memory.setFields(events + ready++ * eventBytes, fields);
       }
@@ -49,6 +53,7 @@ export function readPoll(
   };
 }
 
+/** A subscription has its type at byte 8, and its clock or file at 16. A clock has its timeout at 24, and its flags at 40. */
 function readSubscription({ memory, clock }: Process, at: number): Subscription {
   const type = memory.get8(at + 8);
   const clockOrFd = memory.get32(at + 16);
