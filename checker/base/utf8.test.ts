@@ -27,5 +27,6 @@ t.test("invalid bytes are refused, and the error says what to do", async (t) => 
   t.throws(() => decodeText(Buffer.from("Rösten", "latin1")), {
     message: "the text is not valid UTF-8: save the file as UTF-8",
   });
+  t.throws(() => decodeText(Buffer.from("password: a", "utf16le")), /without a byte order mark/);
   t.throws(() => decodeText(little.subarray(0, -1)), { message: /not valid UTF-16LE/ });
 });

@@ -9,7 +9,13 @@ const utf8Mark = [0xef, 0xbb, 0xbf];
 
 /** Decodes a whole file. Throws `HistoryError` for invalid bytes. */
 export function decodeText(bytes: Uint8Array): string {
-  return decode(decoderOf(bytes), bytes);
+  const text = decode(decoderOf(bytes), bytes);
+  // Such a file can be valid UTF-8, but no parser and no mask for secrets would understand it.
+  if (text.includes("\0"))
+    throw new HistoryError(
+      "the file is binary, or UTF-16 without a byte order mark: save it as UTF-8",
+    );
+  return text;
 }
 
 /** Decodes a part of a file in UTF-8. Throws `HistoryError` for invalid bytes. */
