@@ -179,9 +179,8 @@ function readAnswer(
     return { type: "info", error: summaryOf(answer), malformed: true };
   // An expression such as `body.error` also matches a server error, after which the call may be half done.
   const mayBeHalfDone = operation.lookup !== undefined && (status ?? 0) >= 500;
-  const word = mayBeHalfDone ? null : (operation.refused?.(seen) ?? null);
-  // `status === 409 && "taken"` is false for every other response.
-  if (word !== null && word !== false) return { type: "fail", error: String(word), rejected: true };
+  const word = mayBeHalfDone ? null : operation.refused?.(seen);
+  if (word) return { type: "fail", error: String(word), rejected: true };
   const whole = status === null ? text : `${status} ${text}`;
   const means = (type: "fail" | "tryNextNode" | "info") => ({ type, error: summaryOf(answer) });
   // In SQL and Redis's protocol, the patterns are for errors. They must not match the data of a success.

@@ -106,7 +106,7 @@ async function isAcknowledged(
   );
   if (outcome.kind !== "answer" || outcome.status !== 200) return false;
   const { status, headers, text } = outcome;
-  return (put.refused?.({ ...values, status, headers, body: parseBody(text) }) ?? null) === null;
+  return !put.refused?.({ ...values, status, headers, body: parseBody(text) });
 }
 
 async function leaderOf({ system, addresses }: Store): Promise<NodeName> {

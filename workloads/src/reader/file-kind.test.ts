@@ -48,3 +48,8 @@ t.test("a workload with a system file and a model file needs no `check`", async 
   const text = "name: w\nsystem: ./s.yaml\nmodel: ./m.mjs\noperations: [{ f: reserve }]";
   t.equal(fileKindOf(parseYamlSource("w.yaml", text)), "workload");
 });
+
+t.test("a workload stays one if it has a key of a system file by mistake", async (t) => {
+  const text = "name: w\nsystem: ./s.yaml\noperations: [{ f: get }]\ncheck: []\nimage: etcd";
+  t.equal(fileKindOf(parseYamlSource("w.yaml", text)), "workload");
+});

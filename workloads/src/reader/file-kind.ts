@@ -57,6 +57,8 @@ export function findOtherKind(value: unknown, expected: FileKind): Diagnostic[] 
 function kindByKeys(value: unknown): FileKind | undefined {
   // A list holds the addresses of running nodes. In a workload, `nodes` is a number.
   if (Array.isArray(mappingIn(value)["nodes"])) return "system";
+  // A system file has its own name in `system`, and no `name`.
+  if ("name" in mappingIn(value) && "system" in mappingIn(value)) return "workload";
   const kindsWith = (key: string) => names.filter((name) => keysOf(value, name).includes(key));
   const scoreOf = (name: FileKind) =>
     keysOf(value, name).reduce((sum, key) => sum + 1 / kindsWith(key).length, 0);
