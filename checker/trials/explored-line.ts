@@ -27,6 +27,8 @@ export type ExploredLine = {
   readonly unrelated?: readonly string[];
   /** The operations that write after their response, where no forced order reaches. */
   readonly lateWriters?: readonly string[];
+  /** By operation: one name of a write that has another name in each trial, so that no order can hold it. */
+  readonly renamedWrites?: Readonly<Record<string, string>>;
   /** The pairs that still had trials planned. */
   readonly unfinished?: readonly string[];
   /** Signs of damage that no trial accounts for, each as a clause. */

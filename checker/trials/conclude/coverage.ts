@@ -140,7 +140,10 @@ export function coverageOf(run: ExplorationRun, results: readonly TrialResult[])
             whyNotReplayed(one, run) ??
             whyCut(one.pair, run) ??
             (one.passed[0]
-              ? (whyBypassed(run) ?? whyUnread(one, run) ?? whyBlind(one, effects, run))
+              ? (whyBypassed(run) ??
+                whyUnread(one, run) ??
+                whyUnheld(one.pair, run) ??
+                whyBlind(one, effects, run))
               : whyUntried(one.pair, run)),
         ),
         trials: one.tests.length,
@@ -185,6 +188,12 @@ function isPartial(comparison: Comparison, run: ExplorationRun): boolean {
 function whyCut(pair: PlannedPair, run: ExplorationRun): Why | undefined {
   const { isSample, lacking } = run.end ?? {};
   return !isSample && lacking?.includes(pair.name) ? whyUntried(pair, run) : undefined;
+}
+
+function whyUnheld({ operations }: PlannedPair, { end }: ExplorationRun): Why | undefined {
+  const f = operations.find((one) => end?.renamedWrites?.[one]);
+  const cause = `no order can hold a write of ${f} whose id has only letters. Use ids with digits`;
+  return f && obstacle(cause, end?.renamedWrites?.[f]);
 }
 
 function whyBypassed(run: ExplorationRun): string | undefined {

@@ -101,6 +101,7 @@ export class Explorer {
         one instanceof Race && one.isUnrelated ? one.group.pair.name : [],
       ),
       lateWriters: this.#workers?.unheld() ?? [],
+      renamedWrites: this.#profiler?.renamedWrites() ?? {},
       unfinished: this.#open().map(({ group }) => group.pair.name),
       isSample: spec.sample === true,
       lacking: this.#lacking().map(({ group }) => group.pair.name),

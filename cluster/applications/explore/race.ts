@@ -104,7 +104,11 @@ export class Race implements Tester {
     );
     // The proxy may not see the store that a read and a write share.
     const isBlind = this.group.pair.scenario && !(one?.[0] && other?.[0]);
-    if (one && other) this.isUnrelated = !isBlind && !inConflict(one, other);
+    // A write with changing names is missing from the usual calls.
+    const isRenamed = this.group.pair.operations.some((f) =>
+      this.#shared.profiler?.of(f).short.renamedWrite(),
+    );
+    if (one && other) this.isUnrelated = !isBlind && !isRenamed && !inConflict(one, other);
   }
 
   *step(): Routine {

@@ -4,8 +4,11 @@
 // - A long observation waits until the background work has ended, and has its calls too. It needs a trial of its own.
 //
 // A worker or a timer may make calls at the same time. So a call belongs to the operation only if it recurs.
+
 import type { Schedule } from "porcupine-ts/internal";
+import { edgeName } from "../../../interfaces/calls.ts";
 import type { SeenCall } from "../../../interfaces/named-calls.ts";
+import { isWrite } from "../plan/conflicts.ts";
 import { keyOf } from "./call-watch.ts";
 import type { Work } from "./pause-workers.ts";
 
@@ -46,17 +49,30 @@ export const recurrence = 2;
 /** If two observations disagree, a third decides. */
 export const observationsMax = 3;
 
+/** `firstIn` is the number of the observation that first had the call. */
+type Tally<Call> = {
+  readonly call: Call;
+  readonly firstIn: number;
+  count: number;
+  totalMs: number;
+};
+
 /** The calls of one operation in several observations of one kind. */
 export class Observations<Call extends NumberedCall> {
   count = 0;
   #totalMs = 0;
-  readonly #tallies = new Map<string, { readonly call: Call; count: number; totalMs: number }>();
+  readonly #tallies = new Map<string, Tally<Call>>();
 
   add(calls: readonly Call[], tookMs: number): void {
     this.count += 1;
     this.#totalMs += tookMs;
     for (const call of calls) {
-      const tally = this.#tallies.get(idOf(call)) ?? { call, count: 0, totalMs: 0 };
+      const tally = this.#tallies.get(idOf(call)) ?? {
+        call,
+        firstIn: this.count,
+        count: 0,
+        totalMs: 0,
+      };
       this.#tallies.set(idOf(call), tally);
       tally.count += 1;
       tally.totalMs += call.tookMs ?? 0;
@@ -71,12 +87,35 @@ export class Observations<Call extends NumberedCall> {
     );
   }
 
+  /**
+   * A write that has another name each time, as in `HSET doc:abc` and `HSET doc:xyz`, because its id looks like a word. It never
+   * becomes usual, so no order can hold it.
+   */
+  renamedWrite(): Call | undefined {
+    const once = [...this.#tallies.values()].filter(
+      ({ call, count }) => count === 1 && isWrite(call),
+    );
+    return once.find((one) =>
+      once.some(
+        (other) => other.firstIn !== one.firstIn && differInOneSegment(one.call, other.call),
+      ),
+    )?.call;
+  }
+
   /** The mean time of the operation, or of one of its calls. Undefined if no observation had it. */
   meanMs(call?: NumberedCall): number | undefined {
     if (call === undefined) return this.count > 0 ? this.#totalMs / this.count : undefined;
     const tally = this.#tallies.get(idOf(call));
     return tally && tally.totalMs / tally.count;
   }
+}
+
+/** Compares the segments of keys and paths. The first has the verb, and must be equal. */
+function differInOneSegment(one: SeenCall, other: SeenCall): boolean {
+  const [own = [], others = []] = [one, other].map(({ name }) => name.split(/[/:|]/));
+  const isAlike =
+    edgeName(one) === edgeName(other) && own.length === others.length && own[0] === others[0];
+  return isAlike && own.filter((segment, at) => segment !== others[at]).length === 1;
 }
 
 export function numbered<Call extends SeenCall>(calls: readonly Call[]): (Call & NumberedCall)[] {

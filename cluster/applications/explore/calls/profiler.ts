@@ -68,6 +68,12 @@ export class Profiler {
     return this.#writes.filter((f) => this.of(f).lateWrites >= recurrence);
   }
 
+  /** By operation: one name of a write that has another name each time. */
+  renamedWrites(): Record<string, string> {
+    const all = [...this.#profiles].map(([f, { short }]) => [f, short.renamedWrite()?.name]);
+    return Object.fromEntries(all.filter(([, name]) => name !== undefined));
+  }
+
   /** Whether a write has followed any short observation, or there has been none. */
   mayWriteLate(f: string): boolean {
     const { lateWrites, short } = this.of(f);
