@@ -17,10 +17,13 @@ const argument = when(
   mapping(
     "a mapping with from",
     {
-      from: key(from, "An argument or the result of an earlier acknowledged operation."),
+      from: key(
+        from,
+        "An argument or the result of an earlier acknowledged operation. It can be an operation of the built-in model, as in `write.value`. Whitewater skips operations in which the value is missing or null.",
+      ),
       anyUser: key(
         boolean,
-        "With `users`: whether the value may come from another user's call.",
+        "With `users`: whether the value may come from another user's operation.",
         false,
       ),
     },
@@ -46,7 +49,11 @@ export const customKeys = {
     boolean,
     "For a custom operation: whether it leaves the data unchanged. Default: `false`, but `true` with `final` and for the names `get`, `read`, `read-tail`, `stat`, `sync-get`, `watch`, `move-session` and `drop-session`.",
   ),
-  final: key(boolean, "For a custom operation: whether it is one of the final reads.", false),
+  final: key(
+    boolean,
+    "For a custom operation: whether it is one of the final reads. Whitewater retries it until it is served. It is sent once for each acknowledged operation that can supply its `from` argument. Without `from`, it is sent once for each key, or only once if it has no key.",
+    false,
+  ),
   key: key(
     boolean,
     "For a custom operation: whether it has a key. Default: `true` if its expressions use `key`, or if a client program runs it.",
@@ -58,12 +65,12 @@ export const customKeys = {
   ),
   ambiguousOk: key(
     boolean,
-    "For a custom write: whether `ok` can also be true for a failed call, as when a form redirects to the same page after a success and after an error. If an acknowledged call then has no effect, `eventually` and `explore` give `unknown` instead of `invalid`.",
+    "For a custom write: whether `ok` can also be true for a failed request, as when a form redirects to the same page after a success and after an error. If an acknowledged write then has no effect, `eventually` and `explore` give `unknown` instead of `invalid`.",
     false,
   ),
   idempotent: key(
     boolean,
-    "For a custom write: whether clients repeat a call after an unknown outcome, and sometimes send it twice at once.",
+    "For a custom write: whether clients repeat it after an unknown outcome, and sometimes send it twice at once.",
     false,
   ),
 } as const;

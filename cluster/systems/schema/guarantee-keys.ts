@@ -7,7 +7,7 @@ import { defaultFaults, optionalFaults } from "../default-workload.ts";
 export const guaranteeKeys = {
   consistency: key(
     oneOf(["linearizable", "session", "eventual", ...isolationLevels]),
-    "The guaranteed consistency or isolation level. Default: `linearizable`, or `strict-serializable` for transactions.",
+    "The guaranteed consistency or isolation level. For a change feed, it applies only to reads and writes, because a watcher may always lag. Default: `linearizable`, or `strict-serializable` for transactions.",
   ),
   delivery: key(
     oneOf(["exactly-once", "at-least-once"]),
@@ -35,7 +35,7 @@ export const guaranteeKeys = {
   ),
   compaction: key(
     boolean,
-    "For a partitioned log: whether a message `KEY=VALUE` may be deleted once a later message of its partition has the same `KEY`. Default: `false`.",
+    "For a partitioned log: whether a message `KEY=VALUE` may be deleted once a later message of its partition has the same `KEY`. Not supported with `size`. Default: `false`.",
   ),
   processing: key(
     oneOf(["at-least-once", "exactly-once"]),

@@ -10,10 +10,13 @@ import {
 
 /** The keys for membership changes, at the top level and in a role. */
 export const membershipKeys = {
-  spares: key(integer(0, nodesMax), "How many of the last `nodes` start outside the cluster."),
+  spares: key(
+    integer(0, nodesMax),
+    "How many of the last `nodes` start outside the cluster. A role sets its own `spares`, but inherits the membership commands.",
+  ),
   join: key(
     text,
-    "For the `membership` fault: a command that adds `${node}` to the cluster. The command runs on another member.",
+    "For the `membership` fault: a command that adds `${node}` to the cluster. The command runs with `sh` on another member of the node's role, for up to 30 s. Here and in `leave`, `members` and `joinCommand`, `first` is the first entry of `others`.",
   ),
   leave: key(
     text,
@@ -21,7 +24,7 @@ export const membershipKeys = {
   ),
   members: key(
     text,
-    "A command that prints the cluster's members. Whitewater uses it to verify `join` and `leave`.",
+    "A command that prints the cluster's members. Whitewater uses it to verify `join` and `leave`. A node counts as a member if the output has its name, its Compose service or its IP address as a whole word. Required with `joinCommand`, `maintenance.membership` or a fault's `via`.",
   ),
   joinCommand: key(
     text,
@@ -48,7 +51,10 @@ export const statesSchema = {
 
 export const maintenanceSchema = key(
   mapping("a mapping with membership, upgrade or admin", {
-    membership: key(boolean, "Whether a search may run `join` and `leave`. Default: `false`."),
+    membership: key(
+      boolean,
+      "Whether a search may run `join` and `leave`. With `failover: false`, it removes only followers. Default: `false`.",
+    ),
     upgrade: key(
       mapping(
         "a mapping with to and rollback",

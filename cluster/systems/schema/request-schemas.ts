@@ -81,11 +81,11 @@ export const find = mapping("a mapping with http, or with in and run", {
   ),
   where: key(
     condition,
-    "An expression that is true if `item` belongs to the call. Default: the item contains the call's `unique` argument, in the same field as the items of acknowledged calls do.",
+    "An expression that is true if `item` belongs to the write. Default: the item contains the write's `unique` argument, in the same field as the items of acknowledged writes do.",
   ),
   result: key(
     text,
-    "An expression that gets the call's missing `result`, such as the object's id, from its `item`. Default: `item.id`, or the first column.",
+    "An expression that gets the write's missing `result`, such as the object's id, from its `item`. Default: `item.id`, or the first column.",
   ),
 });
 export const eventually = mapping(
@@ -94,7 +94,7 @@ export const eventually = mapping(
     ...asked,
     as: key(
       text,
-      "With `users`: who sends the lookup. This is a name such as `guest`, or `user` for the user who runs the journey. Default: the user who sent the step.",
+      "With `users`: who sends this request. This is a name such as `guest`, or `user` for the user who runs the journey. Default: the user who sent the step.",
     ),
     operation: key(
       text,
@@ -105,18 +105,18 @@ export const eventually = mapping(
       { title: "any value" },
       "The arguments that `operation` gets, with templates at any depth. Default: none.",
     ),
-    expect: key(condition, "An expression that is true once the call has had its whole effect."),
+    expect: key(condition, "An expression that is true once the write has had its whole effect."),
     absent: key(
       condition,
       "An expression that is true if the object does not exist. Default: status 404, or a null `body` from a client program.",
     ),
     part: key(
       text,
-      "The item or field that the call changes, such as `${value.item}`. Whitewater then checks the last call on each part, instead of only the last call on the object. Default: the whole object.",
+      "The item or field that the write changes, such as `${value.item}`. Whitewater then checks the last write to each part, instead of only the last write to the object. Default: the whole object.",
     ),
     find: key(
       find,
-      "If the lookup needs an id from the call's `result`: a list or search in which Whitewater finds the object by the call's `unique` argument. With it, Whitewater can check calls that got no response, and detect duplicates.",
+      "If the `eventually` request needs an id from the write's `result`: a list or search in which Whitewater finds the object by the write's `unique` argument. With it, Whitewater can check writes that got no response, and detect duplicates.",
     ),
     inferred: key(
       boolean,
@@ -125,16 +125,16 @@ export const eventually = mapping(
     ),
     mayBeUnchecked: key(
       boolean,
-      "Whether a run may pass although it can check none of the calls with an unknown outcome, such as timed-out creations without `find`.",
+      "Whether a run may pass although it can check none of the writes with an unknown outcome, such as timed-out creations without `find`.",
       false,
     ),
     ignoredAfter: key(
       listOf("a list of operations", text),
-      "The operations, such as a deletion, after which the system may acknowledge this call and ignore it.",
+      "The operations, such as a deletion, after which the system may acknowledge this write and ignore it.",
     ),
     scope: key(
       oneOf(["shared", "user", "session"]),
-      "With `users`: whether the lookup names one object for everyone, one for each account, or one that ends with the session. Default: `shared` if the lookup uses `key`, and otherwise `user`.",
+      "With `users`: whether the request names one object for everyone, one for each account, or one that ends with the session. Default: `shared` if the request uses `key`, and otherwise `user`.",
     ),
   },
   "expect",
@@ -191,16 +191,16 @@ const operationKeys = {
   ),
   transaction: key(
     { title: `true, false, ${levels.join(", ")}`, enum: [true, false, ...levels] },
-    "For `sql` and `redis`: whether the requests form a transaction, or its isolation level. Default: `true` with `steps`.",
+    "For `sql` and `redis`: whether the requests form a transaction, or its isolation level. `true` uses the server's default level, or `MULTI` and `EXEC` in Redis. A single Redis command is sent without `MULTI`. With `false`, each statement commits by itself. Default: `true` with `steps`.",
   ),
   ...customKeys,
   effects: key(
     texts,
-    "The requests that this operation must cause at the `standIns`. For each route, give the `value` that the route must record at least once after an acknowledged call, or null if this call needs none.",
+    "The requests that this operation must cause at the `standIns`. For each route, give the `value` that the route must record at least once after an acknowledged operation, or null if this operation needs none.",
   ),
   eventually: key(
     orFalse(eventually),
-    "For a custom write: the request that looks up its object, and the state that the object must reach. Write `false` if the write changes nothing that any lookup reads.",
+    "For a custom write: the request that looks up its object, and the state that the object must reach. Write `false` if the write changes nothing that any `eventually` request reads.",
   ),
 } as const;
 
@@ -268,7 +268,7 @@ export const read = mapping(
 export const explore = mapping("a mapping with reads or ignore", {
   reads: key(
     { title: "a list of reads", type: "array", items: when({ type: "string" }, request, read) },
-    "More requests with which `explore` observes the application's state, in addition to the lookups and the read-only operations. A request can use an operation's result by that operation's name, as in `GET /orders/${order}`.",
+    "More requests with which `explore` observes the application's state, in addition to the `eventually` requests and the read-only operations. A request can use an operation's result by that operation's name, as in `GET /orders/${order}`.",
   ),
   starts: key(
     listOf("a list of services", text),
@@ -330,7 +330,10 @@ export const leader = mapping(
       text,
       "An expression for the leader's term or epoch: a number that increases with each new leader.",
     ),
-    shards: key(text, "An expression for the node's shards, instead of `isLeader` and `term`."),
+    shards: key(
+      text,
+      "An expression for the node's shards, instead of `isLeader` and `term`. A node can belong to up to 1,000 shards.",
+    ),
     label: key(
       labelsSchema,
       "With `kubernetes`: the labels of the leader's pod, instead of a request.",
@@ -357,7 +360,7 @@ const probe = mapping("a mapping with command, http, sql, redis or log", {
   ...statements,
   port: key(
     integer(1, 65_535),
-    "The port for `http`. Not available with `local`. Default: the client port.",
+    "The port for `http`. Not available with `local`. The probe uses HTTPS if the file has `tls`. Default: the client port.",
   ),
   ok: key(
     text,

@@ -64,7 +64,7 @@ const tls = mapping("PEM certificates", {
   key: key(text, "The PEM file of the client certificate's private key."),
   name: key(
     text,
-    "The server name that the nodes' certificates are issued for. Default: each node's name or address.",
+    "The server name that the nodes' certificates are issued for. MySQL needs a host name, and not only an IP address. Default: each node's name or address.",
   ),
 });
 
@@ -90,10 +90,22 @@ const program = mapping(
       images,
       "The image in which the program runs. Default: the program runs on this machine.",
     ),
-    outstanding: key(integer(1, 1000), "The number of clients per process.", 1),
+    outstanding: key(
+      integer(1, 1000),
+      "The number of clients per process. The process receives their requests in the order in which the history records them.",
+      1,
+    ),
     sendPause: key(boolean, "Whether some transactions have the field `pauseMs`.", false),
-    sendTimeout: key(boolean, "Whether each operation has the field `timeoutMs`.", false),
-    shared: key(boolean, "Whether one process serves all clients.", false),
+    sendTimeout: key(
+      boolean,
+      "Whether each operation has the field `timeoutMs`. The requests `status` and `close` may lack it.",
+      false,
+    ),
+    shared: key(
+      boolean,
+      "Whether one process serves all clients. Otherwise each `entry` node needs about three processes.",
+      false,
+    ),
   },
   "command",
 );
@@ -162,11 +174,11 @@ const versions = {
 const dataAndVersions = {
   data: key(
     dataSchema,
-    "The nodes' data directory: an absolute path, which can use expressions, or `{ path, size }`. Default: the Compose service's only writable volume, or the image's only `VOLUME`.",
+    "The nodes' data directory: an absolute path, which can use expressions, or `{ path, size }`. In a run with disk faults, Whitewater mounts a separate file system there. In other runs, it creates the directory if the image lacks it. Default: the Compose service's only writable volume, or the image's only `VOLUME`.",
   ),
   versions: key(
     versions,
-    "Named versions of the system, to which the `upgrade` fault can switch a node. Each can set `image`, `command`, `user`, `env` and `files`.",
+    "Named versions of the system, to which the `upgrade` fault can switch a node. Each can set `image`, `command`, `user`, `env` and `files`. A version inherits the keys that it does not set, and `env` and `files` are merged by name. The nodes start with the version `initial`, and `--image` changes only that version. A version applies to all roles, so it cannot set an `image`, `command` or `user` that a role sets. With Compose, it cannot set `image` if the nodes' services have different images.",
   ),
   variants: variantsSchema,
 } as const;
@@ -193,7 +205,7 @@ const clientKeys = {
   },
   journeys: key(
     journeys,
-    "Named lists of custom operations, which one client runs in order. They make `operations` optional.",
+    "Named lists of custom operations, which one client runs in order. They make `operations` optional. In a step, `from` takes its value from the same execution of the journey. A step with `final` is sent again after the load, once for each execution that reached it.",
   ),
   client: key(
     { title: "a command, or { command: ... }", anyOf: [text, program] },
@@ -205,7 +217,7 @@ const clientKeys = {
   ),
   errorIf: key(
     text,
-    "An expression that is true if a response reports an error despite a status from 200 to 299. The operation's outcome is then unknown.",
+    "An expression that is true if a response reports an error despite a status from 200 to 299. The operation's outcome is then unknown. An empty list or object does not count as true. The expression does not apply to a login or a sign-up. If it matches the response to an `eventually` request, that request counts as having no response.",
   ),
   tryNextNode: key(
     patterns,
@@ -242,7 +254,7 @@ const requiredOfRoles: Readonly<Record<string, string[]>> = { kubernetes: ["pods
 
 const rateKey = key(
   rate,
-  "The operations per second of the default run. Default: a rate that the system sustains, measured before the first fault.",
+  "The operations per second of the default run, and of every run of a search. Default: a rate that the system sustains, measured before the first fault.",
 );
 
 const applicationKeys = {
@@ -262,7 +274,7 @@ const applicationKeys = {
   ),
   standIns: key(
     standInsSchema,
-    "Fake outside services of an application, such as a payment provider.",
+    "The stand-ins for an application's outside services, such as a payment provider.",
   ),
 } as const;
 
@@ -290,7 +302,7 @@ function topKeys(models: Iterable<string>) {
     maintenance: maintenanceSchema,
     admin: key(
       scripts("a mapping of commands"),
-      "Commands by name, which the `admin` fault runs in a node.",
+      "Commands by name, which the `admin` fault runs in a node. They run as the container's user, and can use expressions.",
     ),
     port: key(
       integer(1, 65_535),

@@ -67,7 +67,7 @@ function roleSchema<Top extends Record<Replaced, Schema>>(top: Top, required: re
     ),
     needs: key(
       needs,
-      "How many of the role's nodes must be up and connected for the system to be available: `majority`, `all`, `any` or a number.",
+      "How many of the role's nodes must be up and connected for the system to be available: `majority`, `all`, `any` or a number. With 0, the system is available without this role.",
       "all",
     ),
     image: key(top.image as Top["image"], "Replaces the top-level `image`."),
@@ -114,7 +114,7 @@ export function topologyKeys<Top extends Record<Replaced, Schema>>(
   return {
     roles: key(
       byName("a mapping of roles by name", name, roleSchema(top, requiredOfRole)),
-      "The kinds of node by name, instead of `nodes`.",
+      "The kinds of node by name, instead of `nodes`. `--image` does not replace a role's own `image`. If one role has a `local` command, every role needs one.",
     ),
     entry: key(
       when({ type: "array" }, { ...names, items: entry }, entry),
@@ -131,9 +131,12 @@ export function topologyKeys<Top extends Record<Replaced, Schema>>(
     ...membershipKeys,
     zones: key(
       when({ type: "array" }, { ...names, items: name }, zones),
-      "Failure domains: the nodes or Compose services of each zone, or only the zones' names.",
+      "Failure domains: the nodes or Compose services of each zone, or only the zones' names. With only names, Whitewater spreads the nodes of each role over the zones. A node is in at most one zone.",
     ),
-    zoneLatency: key(duration, "A constant one-way delay between nodes in different zones."),
+    zoneLatency: key(
+      duration,
+      "A constant one-way delay between nodes in different zones. Link faults add to it. Clients and nodes without a zone have no delay. Needs Docker on a host where `slow-links` works.",
+    ),
     shards: key(
       orFalse(
         mapping("a mapping with needs, leaders or failovers", {
@@ -141,7 +144,7 @@ export function topologyKeys<Top extends Record<Replaced, Schema>>(
           leaders: key(needs, "How many of the shards' leaders must be up and connected."),
           failovers: key(
             integer(1, 1000),
-            "The maximum number of shards in which a run forces a failover.",
+            "The maximum number of shards in which a run forces a failover. Default: `5`.",
           ),
         }),
       ),
