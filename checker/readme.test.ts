@@ -34,10 +34,8 @@ console.log(checkLinearizable(maximum, operationsOf(ops), budget).verdict);`;
 });
 
 t.test("every exported value is documented", async (t) => {
-  const checkers = readFileSync(new URL("./docs/checkers.md", import.meta.url), "utf8");
-  const manual = [readme, checkers.match(/`\w+\(/g)].join();
   for (const entry of ["./index.ts", "./node/index.ts"]) {
-    const isDocumented = (name: string) => new RegExp(`\`${name}[\`(]|\\b${name}[(<]`).test(manual);
+    const isDocumented = (name: string) => new RegExp(`\`${name}[\`(]|\\b${name}[(<]`).test(readme);
     const names = Object.keys(await import(entry));
 
     t.same(

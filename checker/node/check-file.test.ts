@@ -92,9 +92,12 @@ t.test("a file is read and checked in one thread, with figures", async (t) => {
   t.equal(counted.result.verdict, "valid", "a checker of lines reads our own format");
 });
 
-t.test("the example in history-formats.md is invalid, as that page states", async (t) => {
-  const page = readFileSync(new URL("../docs/history-formats.md", import.meta.url), "utf8");
-  const [, example = ""] = /```jsonl\n([\s\S]*?)```/.exec(page) ?? [];
+t.test("the example in histories.md is invalid, as that page states", async (t) => {
+  const page = readFileSync(
+    new URL("../../cluster/docs/workloads/histories.md", import.meta.url),
+    "utf8",
+  );
+  const [, example = ""] = /```jsonl.*\n([\s\S]*?)```/.exec(page) ?? [];
   const dir = t.testdir({ example });
   const { result, facts } = await checkFile({ ...input, file: join(dir, "example") });
   t.match(

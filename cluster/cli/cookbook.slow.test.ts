@@ -5,12 +5,14 @@ import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
 import { startCli } from "../tools/testing/cli.ts";
 import { blocksOf, writeExamples } from "../tools/testing/manual.ts";
 
-const page = "workloads/docs/cookbook.md";
-const recipes = blocksOf(page).filter(({ text }) => text.startsWith("name: "));
+const pages = ["workloads", "schedules", "models"].map(
+  (name) => `cluster/docs/workloads/${name}.md`,
+);
+const recipes = pages.flatMap(blocksOf).filter(({ text }) => /^name: .*\nsystem: /.test(text));
 
 async function run(t: Test, file: string, ...flags: string[]) {
   const folder = t.testdir();
-  writeExamples(page, folder);
+  for (const page of pages) writeExamples(page, folder);
   const args = ["run", file, "--out", "run", "--json", ...flags];
   const { stdout, stderr } = await startCli(args, folder).ended;
   const read = (path: string): string => readFileSync(join(folder, "run", path), "utf8");
@@ -19,7 +21,7 @@ async function run(t: Test, file: string, ...flags: string[]) {
 
 const simulated = ["--driver", "sim", "--seed", "1"];
 
-t.test("the cookbook has ten workloads of at most 30 lines", async (t) => {
+t.test("the guides have ten workloads of at most 30 lines", async (t) => {
   t.equal(recipes.length, 10);
   t.same(
     recipes.filter(({ text }) => text.trimEnd().split("\n").length > 30),

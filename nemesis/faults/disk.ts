@@ -74,7 +74,7 @@ export const fault: Fault = {
       type: "string",
       pattern: "^[0-9]+ ?(kB|KiB|MB|MiB)$",
       description:
-        "With `rot` in Docker: flips a bit in the first half of a file's data, and at least this far from the end of the data. Files with more eligible data are more likely to be chosen.",
+        "With `rot` in Docker: flips a bit in the first half of a file's data, and at least this far from the end of the data. A flipped bit in the last record of a log looks like a torn write, so even a correct store may lose that record. Files with more eligible data are more likely to be chosen.",
     },
     slowBy: {
       ...durationSchema,

@@ -35,7 +35,8 @@ const parameters = {
   },
   evenIfEmpty: {
     type: "boolean",
-    description: "Also fail a call after an empty response or an error. Default: `false`.",
+    description:
+      "Whether an `-after` fault also fails a call whose response is empty or an error. Set it for a call that never returns anything, such as some Redis scripts. Default: `false`.",
   },
 };
 

@@ -22,7 +22,7 @@ const stop = stopFault({
     survives: {
       values: survivals,
       description:
-        "Which unsynced writes survive: `all`, `none`, the oldest ones (`prefix`), or the oldest ones and a partly written record (`torn`). Default: `none` in Docker, and chosen at random in the simulator.",
+        "Which unsynced writes survive: `all`, `none`, the oldest ones (`prefix`), or the oldest ones and a partly written record (`torn`). In Docker, `prefix` keeps the first sectors that reach the device, and `torn` keeps a random half of the unflushed sectors. Both need FUSE. Default: `none` in Docker, and chosen at random in the simulator.",
     },
   },
   stop: (control, node, done, { survives }) =>

@@ -26,7 +26,7 @@ const onLinks = linkFault({
         type: "string",
         pattern: `^${ratePattern}(\\.\\.${ratePattern})?$`,
       }),
-      description: `The bandwidth of each link, or a range such as \`10kB/s..1MB/s\`. Default: \`${rateDefault}\`.`,
+      description: `The bandwidth of each link, or a range such as \`10kB/s..1MB/s\`. Use bytes (\`kB/s\`, \`KiB/s\`) or bits (\`kbit/s\`, \`kbps\`), where \`k\` is 1,000 and \`Ki\` is 1,024. \`kb/s\` is ambiguous and is rejected. Default: \`${rateDefault}\`.`,
     },
   },
   detail: { rate: { title, type: "string", pattern: `^${ratePattern}$` } },

@@ -10,7 +10,7 @@ import type { FaultRecord } from "./fault-records.ts";
 
 /**
  * Pure functions that decide whether a system must survive the combined faults of a run. See "Fault limits" in
- * nemesis/docs/schedules.md.
+ * cluster/docs/workloads/schedules.md.
  *
  * Stopped nodes, cut links and clock skew have no limit, because they affect only liveness, and only while they last. Data
  * loss is limited: a node that has lost durable state (an acknowledged entry or a vote) must never rejoin, and every group

@@ -55,7 +55,7 @@ const parts: readonly CheckPart[] = [
 ];
 
 /**
- * Checks a key-value store whose changes can be watched, in O(n log n) plus the check of its reads. `docs/feed-anomalies.md` has
+ * Checks a key-value store whose changes can be watched, in O(n log n) plus the check of its reads. `change-feed/README.md` has
  * the definition.
  *
  * `unknown`: a final watch was still behind. `vacuous`: no watcher received an event.

@@ -38,7 +38,7 @@ const compacted = part(
 );
 
 /**
- * Checks a log with offsets, partitions and consumer groups, such as Kafka's, in O(n log n). `docs/log-anomalies.md` has the
+ * Checks a log with offsets, partitions and consumer groups, such as Kafka's, in O(n log n). `partitioned-log/README.md` has the
  * definition.
  *
  * `unknown`: a final read or a consumer group did not reach the end. `vacuous`: no message was polled, or the groups were idle.

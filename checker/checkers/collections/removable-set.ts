@@ -25,7 +25,7 @@ export const conflictsOption = {
 } as const;
 
 /**
- * Checks the final reads of a replicated set with `remove`, as docs/checkers.md defines it, in linear time.
+ * Checks the final reads of a replicated set with `remove`, as ../README.md defines it, in linear time.
  *
  * `unknown`: a written key has no final read, the verdict depends on unnamed nodes, or an element came back.
  * `vacuous`: the final reads did not have to list one element and to lack another.

@@ -20,7 +20,7 @@ import { anomalyAt, describeRow } from "../evidence/findings.ts";
 import { expectedOfPhantom } from "../evidence/phantoms.ts";
 
 /**
- * Checks causal consistency across keys, as docs/checkers.md defines it. Unique values attribute each read to its writes. If
+ * Checks causal consistency across keys, as ../README.md defines it. Unique values attribute each read to its writes. If
  * values repeat, the checker searches the attributions.
  */
 export const checker: Checker = columnChecker({

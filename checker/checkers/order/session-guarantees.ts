@@ -16,7 +16,7 @@ import { versionedFunctions } from "../evidence/versions.ts";
  * - monotonic writes: a write comes after the process's earlier writes;
  * - writes follow reads: a write comes after what the process had read.
  *
- * docs/checkers.md has the definition for each data type. `vacuous`: no read had to reflect any write.
+ * ../README.md has the definition for each data type. `vacuous`: no read had to reflect any write.
  */
 export const checker: Checker = columnChecker({
   name: "session-guarantees",

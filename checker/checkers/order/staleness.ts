@@ -25,7 +25,7 @@ import { versionedFunctions } from "../evidence/versions.ts";
 
 /**
  * Measures how stale reads were. A read misses each write that was known at its call and that supersedes what it returned. Its
- * lag is the number of those writes, and the time since the first was known. docs/checkers.md has the definition.
+ * lag is the number of those writes, and the time since the first was known. ../README.md has the definition.
  *
  * `invalid`: a read exceeds a bound, settled reads disagree, or the writes cannot explain a read. `unknown`: some reads were
  * stale and no bound is set, or the bound is a time and the history has no times. `vacuous`: no read could have been stale.

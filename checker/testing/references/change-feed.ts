@@ -1,4 +1,4 @@
-// The definition in docs/feed-anomalies.md, evaluated for every pair of changes and every path.
+// The definition in change-feed/README.md, evaluated for every pair of changes and every path.
 import type { Op } from "../../history/history.ts";
 import type { Operation } from "../../history/operation.ts";
 import { model as register } from "../../models/register.ts";

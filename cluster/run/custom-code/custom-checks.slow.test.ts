@@ -6,7 +6,7 @@ import { splitWords } from "../../interfaces/utilities/split-words.ts";
 import { startCli } from "../../tools/testing/cli.ts";
 import { runExamples, writeExamples } from "../../tools/testing/manual.ts";
 
-const page = "workloads/docs/custom-checks.md";
+const page = "cluster/docs/workloads/custom-checks.md";
 
 /** A folder of the test's own, with the manual's example files. */
 function openProject(t: Test) {

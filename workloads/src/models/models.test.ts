@@ -47,7 +47,7 @@ t.test("every promise is held by checkers and options that there are", async (t)
   }
 });
 
-const manual = readFileSync(join(projectRoot, "workloads/docs/models.md"), "utf8");
+const manual = readFileSync(join(projectRoot, "cluster/docs/workloads/models.md"), "utf8");
 
 t.test("the manual says when to use each model", async (t) => {
   const rows = rowsUnder("Choose a model");
@@ -55,7 +55,7 @@ t.test("the manual says when to use each model", async (t) => {
 });
 
 t.test("the manual lists each model's operations, rejections and missing-key value", async (t) => {
-  const rows = rowsUnder("Operations");
+  const rows = rowsUnder("Look up a model's operations");
   for (const [name, { operations, absent }] of entries) {
     const [listed = "", missing] = rows.get(name) ?? [];
     const expected = Object.entries(operations).map(([f, { refusals }]) => [
@@ -68,10 +68,10 @@ t.test("the manual lists each model's operations, rejections and missing-key val
 });
 
 t.test("the manual lists the checks of each consistency level", async (t) => {
-  const rows = rowsUnder("Consistency levels");
+  const rows = rowsUnder("Test a weaker consistency level");
   for (const [name, { promises }] of single) {
-    const cells = [promises.linearizable, promises.causal, promises.session, promises.eventual].map(
-      (checks) => (typeof checks === "string" ? "none" : checks.map(cellOfCheck).join(", ")),
+    const cells = [promises.causal, promises.session, promises.eventual].map((checks) =>
+      typeof checks === "string" ? "none" : checks.map(cellOfCheck).join(", "),
     );
     t.same(rows.get(name), cells, name);
   }

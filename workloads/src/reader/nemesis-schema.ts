@@ -23,17 +23,17 @@ import { triggerSchema } from "./trigger.ts";
 
 const every = key(
   durationRange,
-  "The interval from the start of one injection to the start of the next. With `when` or `nodes: each`, it is the minimum interval. Not allowed with `sequential`. Default: the fault is injected once, once on each node, or at every event.",
+  "The interval from the start of one injection to the start of the next. With `when` or `nodes: each`, it is the minimum interval. Otherwise, the first injection comes at a random time in the first interval. A fault may repeat up to 100,000 times. Not allowed with `sequential`. Default: the fault is injected once, once on each node, or at every event.",
 );
 const timing = {
   at: key(
     duration,
-    "Injects the fault at this time, counted from the start of the load or phase. If `when` is also set, the fault waits for the first event after this time. Without `every`, the fault is injected once. Not allowed with `sequential`.",
+    "Injects the fault at this time, counted from the start of the load or phase. If `when` is also set, the fault waits for the first event after this time. Without `every`, the fault is injected once. If it has no target, Whitewater retries for 5 s and then skips it. `nodes: old-leader` targets the previous leader. Not allowed with `sequential`.",
   ),
   every,
   when: key(
     triggerSchema,
-    "Injects the fault each time this event happens, unless the entry's previous injection is still active. Not allowed with `sequential`.",
+    "Injects the fault each time this event happens, unless the entry's previous injection is still active. Events in `quiet` periods are ignored. Not allowed with `sequential`.",
   ),
   after: key(
     durationRange,
@@ -49,7 +49,7 @@ const outage = key(
 const inSequence = {
   until: key(
     oneOf(["failover", "write", "end"]),
-    "With `sequential`: when the fault ends. `failover`: after another node has become the leader. `write`: after the unaffected nodes have acknowledged a write. For both, `for` is the time limit. `end`: the fault runs last, and is still active when the load ends.",
+    "With `sequential`: when the fault ends. `failover`: after another node has become the leader. `write`: after the unaffected nodes have acknowledged a write. For both, `for` is the time limit, and without the write the run is `vacuous`. `end`: the fault runs last, and is still active when the load ends. Such an entry is left out if the run has a `duration`.",
   ),
   unless: key(
     oneOf(["covered", "unavailable"]),
@@ -61,7 +61,7 @@ const inSequence = {
   ),
   optional: key(
     boolean,
-    "With `sequential`: whether the entry runs only if there is time. Default: `false`.",
+    "With `sequential`: whether the entry runs only if there is time, and at most once. Default: `false`.",
   ),
   shuffle: key(
     kebabCase,
@@ -69,7 +69,7 @@ const inSequence = {
   ),
   load: key(
     oneOf(episodeLoads),
-    "With `episodes`: changes what the clients send, for example to more `reads` or to a `light` rate. The change lasts until the next episode starts, but `split`, `patient` and `read-only` last only until this episode ends. Default: the workload's own load.",
+    "With `episodes`: changes what the clients send, for example to more `reads` or to a `light` rate. The change lasts until the next fault sequence starts, but `split`, `patient` and `read-only` last only until this one ends. Default: the workload's own load.",
   ),
   // `checkNemesis` checks the steps, because their schema in each fault would make this one many times as large.
   script: key(
@@ -97,7 +97,7 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
     ),
     overlap: key(
       boolean,
-      "Whether faults from different entries may be active at the same time. With `sequential` and `episodes`, each entry starts one `gap` after the previous one, without waiting for its heal. Default: `false`.",
+      "Whether faults from different entries may be active at the same time. With `sequential` and `episodes`, each entry starts one `gap` after the previous one, without waiting for its heal. All entries must then be `optional`, and have no `script` or `until`. Default: `false`.",
     ),
     sequential: key(
       boolean,
@@ -109,11 +109,11 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
     ),
     episodes: key(
       { title: "true or a duration", ...when({ type: "boolean" }, boolean, duration) },
-      "With `sequential`: runs the `optional` entries as a search runs its episodes. Each entry starts only after the system has fully recovered, and the clients then switch to new keys. A duration limits the total time of these entries. Default: `false`.",
+      "With `sequential`: runs the `optional` entries as a search runs its fault sequences. Each entry needs a `situation`. It starts only after the system has fully recovered, and the clients then switch to new keys. A duration limits the total time of these entries. Default: `false`.",
     ),
     swarm: key(
       boolean,
-      "Swarm testing: whether each run uses a random variation of the schedule. The seed decides which entries are omitted, how often the others occur, and which parts of their lists and ranges are used. Default: `false`.",
+      "Swarm testing: whether each run uses a random variation of the schedule. The seed decides which entries are omitted, how often the others occur, and which parts of their lists and ranges are used. Entries with `at` do not vary. The simulator also varies its network, disks and timers. Default: `false`.",
     ),
     faultLimits: key(
       oneOf(["within", "beyond"]),

@@ -53,7 +53,7 @@ export const operationKeys = {
       title: "a size such as 100B or 1kB, or a range such as 1kB..1MB",
       anyOf: [{ type: "integer" }, { type: "string", pattern: `^${size}(\\.\\.${size})?$` }],
     },
-    "The size of each written value, from `1B` to `1MB`. In a range, every order of magnitude is equally likely. Default: a few bytes.",
+    "The size of each written value, from `1B` to `1MB`. In a range, every order of magnitude is equally likely. From 32 bytes on, the history holds only a label such as `v12:1024B`. Not available for `counter`, `mutex`, `bank`, `predicate` and `records`. For `fenced-lock`, set it on `acquire`. Default: a few bytes.",
   ),
   version: key(
     oneOf(["last-seen", "latest", "random"]),
@@ -80,7 +80,7 @@ export const operationKeys = {
 export const stepKeys = {
   key: key(
     oneOf(["same", "any"]),
-    "`same`: the key of the journey's first operation. `any`: a key that is chosen as usual. Default: `same`.",
+    "`same`: the key of the journey's first operation, or the first key of its transaction. `any`: a key that is chosen as usual. Default: `same`.",
   ),
   node: key(
     oneOf(["other"]),
@@ -104,7 +104,7 @@ export function operationSchema({ models }: Registries) {
   const step = mapping("a mapping with f", { f, ...shared, ...stepKeys }, "f");
   const then = key(
     nonEmptyListOf("a list of steps", step),
-    "Makes the operation a journey: once it is acknowledged, the same client runs these steps in order. A step has the keys of an operation, except `weight` and `then`. Default: no steps.",
+    "Makes the operation a journey: once it is acknowledged, the same client runs these steps in order. A step has the keys of an operation, except `weight` and `then`. Not available for locks, logs and feeds, which choose their next operation themselves. Default: no steps.",
   );
   return mapping("a mapping with f", { f, ...operationKeys, then }, "f");
 }

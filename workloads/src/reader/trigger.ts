@@ -26,7 +26,7 @@ export const triggerSchema: Schema = {
       ...mapping("a mapping with one of log, writes, operations and event", {
         log: key(
           { title: "a regular expression", type: "string", minLength: 1 },
-          "Triggers when a node logs a line that matches this regular expression.",
+          "Triggers when a node logs a line that matches this case-sensitive JavaScript regular expression. It sees the first 4,096 characters of each line, without color codes and with secrets masked. Buffered output delays the trigger.",
         ),
         writes: key(
           integer(1, 1_000_000_000),

@@ -41,7 +41,7 @@ export const afterKeys = {
   ),
   lastWrite: key(
     boolean,
-    "Whether to write once more, after the final reads, to the objects that were being written when a fault hit. This finds locks that a fault left behind.",
+    "Whether to write once more, after the final reads, to the objects that were being written when a fault hit. This finds locks that a fault left behind. A declared rejection shows that an object is not locked. Errors of an operation that cannot be repeated, such as a delete, are ignored.",
     false,
   ),
 } as const;
@@ -59,7 +59,7 @@ const trialsSchema = mapping("a mapping with only, serial or calls", {
   races: key(boolean, "Whether `explore` tries only races, and no faults.", false),
   sample: key(
     boolean,
-    "Whether the run may pass although `duration` ends before each pair has had its first tier.",
+    "Whether the run may pass although `duration` ends before each pair has had its first round.",
     false,
   ),
   tested: key(
@@ -100,7 +100,7 @@ const trialsSchema = mapping("a mapping with only, serial or calls", {
   ),
   serial: key(
     boolean,
-    "Whether `explore` sends the two calls of each race one after the other. Any finding is then a false alarm, so this tests your setup.",
+    "Whether `explore` sends the two requests of each race one after the other. Any finding is then a false alarm, so this tests your setup.",
     false,
   ),
   calls: key(
@@ -127,7 +127,7 @@ export function workloadSchema(registries: Registries) {
     system: systemKey(registries),
     search: key(
       boolean,
-      "Whether the seed chooses the settings that this file omits: the cluster size, options, load, faults and checks. On a real cluster, the seed chooses short sequences of faults (episodes), and `duration` is their total time. Default: `false`.",
+      "Whether the seed chooses the settings that this file omits: the cluster size, options, load, faults and checks. On a real cluster, the seed chooses short fault sequences, and `duration` is their total time. Default: `false`.",
     ),
     trials: key(
       trialsSchema,
@@ -160,7 +160,7 @@ export function workloadSchema(registries: Registries) {
     phases: phasesSchema(operations, phaseFaultKeys(registries)),
     repeat: key(
       integer(1, countsMax.phases),
-      "How many times the list of `phases` runs. Default: once.",
+      "How many times the list of `phases` runs. The phase `calm` then becomes `calm-1`, `calm-2` and so on, and a check with `phase: calm` applies to each of them. Default: once.",
     ),
     nemesis: nemesisKey(registries),
     after: key(
@@ -234,12 +234,13 @@ function phaseFaultKeys({ schedules }: Pick<Registries, "schedules">) {
     faults: {
       title: "a list of faults, the name of a schedule, or a mapping like nemesis",
       description:
-        "The faults of this phase: a list as in `nemesis.faults`, the name of a built-in schedule, or a mapping with the keys of `nemesis`. They are healed when the phase ends. Default: no faults.",
+        "The faults of this phase: a list as in `nemesis.faults`, the name of a built-in schedule, or a mapping with the keys of `nemesis`. They are healed when the phase ends. The `quiet` periods of a built-in schedule do not apply. Default: no faults.",
       ...when({ type: "string" }, oneOf(schedules.keys()), written),
     },
     script: {
       title: "a list of steps",
-      description: "The fault script of this phase, as in `nemesis.script`, instead of `faults`.",
+      description:
+        "The fault script of this phase, as in `nemesis.script`, instead of `faults`. Its steps cannot have `at`.",
       ...when({}, { $ref: `${nemesis}/properties/script` }),
     },
   };

@@ -12,7 +12,7 @@ type LinkKey = "shape" | "direction" | "delayUpTo" | "loss" | "duplicates";
 type MessageKey = "requests" | "replies" | "with" | "interval" | "onChange" | "withhold";
 type Keys<Key extends string, Value> = { readonly [Own in Key]?: Value };
 
-/** An entry of a schedule or a step of its script, as it is written in YAML. `nemesis/docs/schedules.md` explains the keys. */
+/** An entry of a schedule or a step of its script, as it is written in YAML. `nemesis-schema.ts` describes the keys. */
 export type Step = Keys<NodeKey | DiskKey | LinkKey | MessageKey, string | readonly string[]> &
   Keys<"nodes" | "from" | "to" | "via", Nodes> &
   Keys<"fault" | "heal" | "id" | "situation" | "shuffle" | "as", string> &

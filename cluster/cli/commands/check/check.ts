@@ -167,7 +167,7 @@ Guarantees for \`--assume\`:
 ${assumptionHelp}
 
 For a run folder, the command also repeats the run's custom checks, unless you choose a checker or
-model. See workloads/docs/custom-checks.md.
+model. See cluster/docs/workloads/custom-checks.md.
 
 \`--follow\` always uses the linearizable checker. \`--timeout\` and \`--memory\` do not apply to it.
 

@@ -46,7 +46,7 @@ export const loadKeys = {
   ),
   rate: key(
     rate,
-    "Operations start at this rate, regardless of responses (open loop). Without `rate`, each client finishes one operation before it starts the next (closed loop).",
+    "Operations start at this rate, regardless of responses (open loop). Without `rate`, each client finishes one operation before it starts the next (closed loop). The limit is 1,000,000/s, or 100,000,000 operations for a load shorter than 100 s.",
   ),
   arrivals: key(
     oneOf(["even", "poisson", "staggered"]),
@@ -54,7 +54,7 @@ export const loadKeys = {
   ),
   collisions: key(
     percentage,
-    "The share of writes that start a collision: one to three other clients write to the same object at the same instant, through other nodes. Default: `0%`.",
+    "The share of writes that start a collision: one to three other clients write to the same object at the same instant, through other nodes. The extra writes replace the next operations, so the load has more writes than the weights say. An operation's object is its key, or an argument that it takes `from` an earlier operation. Default: `0%`.",
   ),
   fitRate: key(
     boolean,
@@ -67,15 +67,15 @@ export const loadKeys = {
   ),
   patientClients: key(
     integer(0, countsMax.clients),
-    "How many of the clients ignore `timeout` for the writes that they start during a fault. They wait until 3 s after the fault has ended. Each node keeps one ordinary client. Not available with `groups` or `phases`, and without effect on a built-in system. Default: `0`.",
+    "How many of the clients ignore `timeout` for the writes that they start during a fault. They wait until 3 s after the heal is verified, but at most two minutes. Each node keeps one ordinary client. Not available with `groups` or `phases`, and without effect on a built-in system. Default: `0`.",
   ),
   readers: key(
     boolean,
-    "Whether each node has an extra client that only reads recently written keys, one at a time. After the last heal, each member must then respond as nodes of its role did before the faults. Not available with `groups` or `phases`. Default: `false`.",
+    "Whether each node has an extra client that only reads recently written keys, one at a time. With a `rate`, the readers add at most a quarter of it. After the last heal, each member must then respond as nodes of its role did before the faults. Not available with `groups` or `phases`. Default: `false`.",
   ),
   pauses: key(
     percentage,
-    "The share of the time in which half of the transactions pause after each step, for up to 200 ms in total. Default: `0%`.",
+    "The share of the time in which half of the transactions pause after each step, for up to 200 ms in total, or a fifth of `timeout`. A transaction with one step or one request never pauses. Default: `0%`.",
   ),
   heldLocks: key(
     integer(0, 50),
@@ -117,11 +117,11 @@ export function groupsSchema<const S extends Schema>(operations: S) {
     route: like("route", "The node that a client contacts first. Default: the workload's `route`."),
     mode: key(
       { title: "a word such as stale", type: "string" },
-      "The value of the variable `mode` in the group's requests. Default: none.",
+      "The value of the variable `mode` in the group's requests. A client program gets it as the field `mode`. It is undefined for other clients, and in `try`. Default: none.",
     ),
     node: key(
       { title: "a node such as n3, or a role such as leader", type: "string" },
-      "Pins the group to one node: a name such as `n3`, `leader`, `follower`, `old-leader` or `new-leader`. Use it instead of `route`.",
+      "Pins the group to one node: a name such as `n3`, `leader`, `follower`, `old-leader` or `new-leader`. Use it instead of `route`. All but a name need a system that reports its leader. The clients still follow redirects and `tryNextNode`.",
     ),
   } as const;
   return {
@@ -144,12 +144,12 @@ export function phasesSchema<const S extends Schema>(operations: S, faults: KeyS
     ),
     until: key(
       triggerSchema,
-      "The event that ends the phase. If the event does not happen within the phase's `duration`, the run is `vacuous`.",
+      "The event that ends the phase. If the event does not happen within the phase's `duration`, the next phase starts, and the run is `vacuous`.",
     ),
     operations: key(operations, "The operations of all clients in this phase. Default: their own."),
     rate: key(
       matching("a rate such as 400/s, or a ramp such as 50/s..400/s", phaseRatePattern),
-      "The total rate in this phase. A range such as `50/s..400/s` changes the rate linearly over the phase. `0/s` pauses the clients. Default: the rate of the workload or of each group.",
+      "The total rate in this phase, which groups share in proportion to their `clients`. A range such as `50/s..400/s` changes the rate linearly over the phase. `0/s` pauses the clients. Default: the rate of the workload or of each group.",
     ),
     ...contentionKeys("the group's, or the workload's"),
     groups: key(
@@ -160,7 +160,8 @@ export function phasesSchema<const S extends Schema>(operations: S, faults: KeyS
   } as const;
   return {
     title: "a list of phases",
-    description: "The parts of the load, in order. Use it instead of `duration`.",
+    description:
+      "The parts of the load, in order. Use it instead of `duration`. Up to 1,000 phases may last 24h together.",
     type: "array",
     minItems: 1,
     items: mapping("a mapping with name", keys, "name"),
