@@ -42,7 +42,7 @@ export async function renderReport(
 function withRemedies(focus: Focus): Focus {
   const { diff } = focus;
   if (diff?.pattern === undefined) return focus;
-  const sections = readFileSync(join(projectRoot(), remediesFile), "utf8").split("\n## ");
+  const sections = readFileSync(join(projectRoot(), remediesFile), "utf8").split(/\n#+ /);
   const heading = `${diff.pattern.title}\n`;
   const remedies =
     sections

@@ -14,14 +14,14 @@ export const otherRows: Readonly<Record<OtherCode, Row>> = {
   outage: {
     outcome: "finding",
     meaning:
-      "The same race or fault causes an [outage](explore-reference.md#outages) twice, the second time in a freshly started application",
+      "The same race or fault causes an [outage](../applications/results.md#outages) twice, the second time in a freshly started application",
     example: "A service exits when its database connection is reset.",
     advice: "Read the end of the service's log",
   },
   unconfirmed: {
     outcome: "undecided",
     meaning:
-      "A difference or an outage would be a finding, but it does not recur when Whitewater repeats the trial. Or it follows an [injected deadlock](../applications/named-calls.md#faults), which may be impossible in your application",
+      "A difference or an outage would be a finding, but it does not recur when Whitewater repeats the trial. Or it follows an [injected deadlock](../applications/explore.md#fail-each-call), which may be impossible in your application",
     example: "One of twelve races gets status 500.",
     advice:
       "That did not recur. Try it alone with `--only`, and look for an error in the service's log",

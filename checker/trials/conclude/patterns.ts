@@ -29,7 +29,7 @@ type Pattern = {
 };
 
 /** By their anchors in the manual. The first that fits names the race. */
-const patterns: Readonly<Record<string, Pattern>> = {
+export const patterns: Readonly<Record<string, Pattern>> = {
   deadlock: {
     title: "Deadlock",
     remedy: "Take the locks in the same order in both requests, or retry the transaction",

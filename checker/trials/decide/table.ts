@@ -63,7 +63,8 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "possible-repeat": {
     outcome: "undecided",
-    meaning: "Something has happened twice, and [the repeat may be harmless](#possible-repeats)",
+    meaning:
+      "Something has happened twice, and [the repeat may be harmless](../applications/results.md#possible-repeats)",
     example: "The application sends an email again after it has lost the provider's response.",
     advice:
       "Say whether it may repeat: with `atMostOnce` in a stand-in's route, `idempotent` in an operation, or `required` in a read",
@@ -72,7 +73,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   "missing-entry": {
     outcome: "undecided",
     meaning:
-      "After a fault, [a list](explore-calls.md#missing-entries) lacks only the operation's new entry. Or an outside effect is missing that the operation does not declare",
+      "After a fault, [a list](../applications/results.md#missing-entries) lacks only the operation's new entry. Or an outside effect is missing that the operation does not declare",
     example: "A post exists, but the feed lacks it.",
     advice:
       "If it must be there, give the read `required: true`, or declare the effect. If a list may lack entries, give its read `required: false`",
@@ -82,7 +83,8 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "unclear-state": {
     outcome: "undecided",
-    meaning: "A correct application [could cause this difference too](#unclear-states)",
+    meaning:
+      "A correct application [could cause this difference too](../applications/results.md#unclear-states)",
     example: "`attempts` is 2 instead of 1.",
     advice: "Accept this result if the application intends that state",
     applies: doubtAbout,
@@ -90,7 +92,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   "wrong-response": {
     outcome: "finding",
     meaning:
-      "Two racing requests get [responses](explore-reference.md#responses) that they never get in the controls: two successes, the same `value`, or the data of another read",
+      "Two racing requests get [responses](../applications/results.md#which-responses-are-correct) that they never get in the controls: two successes, the same `value`, or the data of another read",
     example: "Two buyers get the last seat.",
     advice:
       "Check and write in one statement, or lock the row first. For two reads, look for a variable that all requests share",
@@ -109,7 +111,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   "overlapped-work": {
     outcome: "undecided",
     meaning:
-      "A request has run [between two commits of a worker](#a-request-between-two-commits-of-a-worker), so no control shows the right state",
+      "A request has run [between two commits of a worker](../applications/results.md#a-request-between-two-commits-of-a-worker), so no control shows the right state",
     example: "A job is `cancelled`, and has `startedAt`.",
     advice:
       "The request ran between two commits of the worker. Accept this result if the half-done job explains that value",
@@ -125,7 +127,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   "stray-effect": {
     outcome: "undecided",
     meaning:
-      "An outside effect has happened that [the control lacks](explore-calls.md#stray-effects), usually because the operation then failed",
+      "An outside effect has happened that [the control lacks](../applications/results.md#stray-effects), usually because the operation then failed",
     example: "The card is charged, but the order is unpaid.",
     advice:
       "Undo the effect, or finish the operation. If clients retry the operation until it succeeds, make it `idempotent`",

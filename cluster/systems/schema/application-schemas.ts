@@ -12,7 +12,7 @@ const name = { title: "a name such as api", pattern: "^[A-Za-z][\\w.-]*$" } as c
 
 export const localSchema = key(
   when({ type: "object" }, byName("a mapping of commands by service", name, text), text),
-  "For an application: the command that starts it on this machine, or one command for each of its services. For a cluster, which also has `image`: the command that starts a node without Docker.",
+  "For an application: the command that starts it on this machine, or one command for each of its services. A single command is the service `app`. For a cluster, which also has `image`: the command that starts a node without Docker.",
 );
 
 export const storesSchema = key(
@@ -36,7 +36,7 @@ export const loadSchema = mapping(
   {
     run: key(
       matching("a command", "\\S"),
-      "A command that runs with `sh` in the folder of this file, again and again. `BASE_URL` has the address of the entry.",
+      "A command that runs with `sh` in the folder of this file, again and again. `BASE_URL` has the address of the first entry service, and each also has a variable such as `BASE_URL_ADMIN_API`. A workload for this system has `operations: [{ f: suite }]`, and cannot set `rate`, `groups` or `phases`.",
     ),
   },
   "run",

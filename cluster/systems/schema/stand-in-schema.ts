@@ -28,7 +28,7 @@ const route = mapping(
     ),
     idempotencyHeader: key(
       text,
-      "The name of a header, such as `Idempotency-Key`. A request that repeats an earlier value of this header has no effect, and gets the first response again.",
+      "The name of a header, such as `Idempotency-Key`. A request that repeats an earlier value of this header has no effect, and gets the first response again, even if its body differs. Keys never expire, and a request without the header always takes effect.",
     ),
     atMostOnce: key(
       boolean,
@@ -38,7 +38,7 @@ const route = mapping(
     headers: key(texts, "The headers of the response."),
     body: key(
       { title: "a string, or another value that is sent as JSON" },
-      "The body of the response. Default: `{}`.",
+      "The body of the response. A route's expressions can use `body`, `headers` (in lower case), `params`, `query` and `number`, but not `secret` or `variant`. Read a nested form field as `body['metadata[order]']`. Start a fake token with an expression, as in `${number}-fake`, or Whitewater masks it as a secret. Default: `{}`.",
     ),
   },
   "http",
@@ -53,7 +53,7 @@ export const standInsSchema = byName(
       port: key(integer(1, 60_000), "The port on which the fake service accepts plain HTTP.", 80),
       hosts: key(
         listOf("a list of host names", name),
-        "More host names by which the application reaches the fake service.",
+        "More host names by which the application reaches the fake service. On Kubernetes, the stand-in's name and each of these become a Service, so they cannot contain dots.",
       ),
       routes: key(
         byName("a mapping of routes by name", name, route),

@@ -35,7 +35,7 @@ export type TrialDiff = {
 /** A request with a long body, such as a GraphQL query, must not push the values out of view. */
 const readCharsMax = 70;
 
-export const remediesFile = "cluster/docs/explore/race-remedies.md";
+export const remediesFile = "cluster/docs/applications/findings.md";
 
 export function trialDiff(detail: TrialDetail): TrialDiff {
   const { differences, calls = [], fault, pattern, remedy = pattern?.remedy } = detail;

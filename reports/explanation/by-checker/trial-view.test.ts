@@ -1,4 +1,6 @@
+import { readFileSync } from "node:fs";
 import t from "tap";
+import { patterns } from "../../../checker/trials/conclude/patterns.ts";
 import { formatRunMarkdown } from "../../exports/markdown-reports.ts";
 import {
   type ExploredPair,
@@ -8,7 +10,7 @@ import {
 } from "../../testing/explored-run.ts";
 import { viewModel } from "../../view-model.ts";
 import { pairMatrix } from "./pair-matrix.ts";
-import { trialDiff } from "./trial-diff.ts";
+import { remediesFile, trialDiff } from "./trial-diff.ts";
 import { explorationIn, trialFindings, trialResults, untestedTrials } from "./trial-view.ts";
 
 t.test("all outputs have the findings in one order, with repeated effects first", async (t) => {
@@ -157,10 +159,22 @@ t.test("report.md has the details of each of twenty findings", async (t) => {
     sections.map((one) => Number(/\d+/.exec(one))),
     Array.from({ length: 20 }, (_, at) => at + 1),
   );
-  for (const needed of ["| Observed |", "stale read", "race-remedies.md#", "--only ", ": accepted"])
+  for (const needed of ["| Observed |", "stale read", "findings.md#", "--only ", ": accepted"])
     t.equal(sections.filter((one) => one.includes(needed)).length, 20, needed);
   t.notMatch(markdown, /\bheld\b/);
 });
+
+t.test(
+  "the manual has the heading that a report links to and quotes for each pattern",
+  async (t) => {
+    const manual = readFileSync(new URL(`../../../${remediesFile}`, import.meta.url), "utf8");
+
+    for (const [anchor, { title }] of Object.entries(patterns)) {
+      t.equal(title.toLowerCase().replaceAll(" ", "-"), anchor);
+      t.ok(manual.includes(`# ${title}\n`), title);
+    }
+  },
+);
 
 t.test("untested pairs are grouped by their cause, and older ones by their reason", async (t) => {
   const linesOf = (...all: object[]) => {
