@@ -45,7 +45,7 @@ const reportUrl = {
 const images = {
   title: "a list of at least two different images",
   description:
-    "Images to compare. Each system runs with each image instead of the `image` in its file, and the report compares each image with the first. An entry is one image: a name, `{ build: FOLDER }` or `{ packages: [...] }`. Default: the system file's image.",
+    "Images to compare. Each system runs with each image instead of the `image` in its file or variant, and the report compares each image with the first. An entry is one image: a name, `{ build: FOLDER }` or `{ packages: [...] }`. Default: the system file's image.",
   type: "array",
   minItems: 2,
   uniqueItems: true,
@@ -55,7 +55,7 @@ const images = {
 const seeds = {
   title: "a range of seeds such as 1..20, a list of them, or { count: 20 }",
   description:
-    "The seeds: a range such as `1..20`, a list, or `{ count: 20 }`. Every combination runs once with each seed. A seed is an integer from 0 to 4294967295.",
+    "The seeds: a range such as `1..20`, a list, or `{ count: 20 }`. Every combination runs once with each seed. A seed is an integer from 0 to 4294967295. A campaign can have at most 100,000 runs.",
   anyOf: [
     { type: "string", pattern: "^[0-9]+\\.\\.[0-9]+$" },
     { type: "array", minItems: 1, uniqueItems: true, items: integer(0, 0xffff_ffff) },
@@ -81,7 +81,10 @@ const entry = mapping(
   "a mapping with file, and driver, seeds, duration or share",
   {
     file: key(workload, "The name or path of the workload."),
-    driver: key(oneOf(["docker", "process", "sim"]), "The entry's driver. Default: `--driver`."),
+    driver: key(
+      oneOf(["docker", "process", "sim"]),
+      "The entry's driver, for a built-in system. It overrides `--driver`, and cannot be combined with `--queue`. Default: `--driver`.",
+    ),
     seeds: key(
       seeds,
       "The entry's seeds. A `count` starts at the campaign's first seed. Default: the campaign's `seeds`.",
@@ -89,7 +92,7 @@ const entry = mapping(
     duration: key(duration, "The length of the entry's load. Default: the campaign's `duration`."),
     share: key(
       matching("a percentage from 1% to 100%", "^(100|[1-9][0-9]?) ?%$"),
-      "The entry's share of the time for runs. The entries without a share divide the rest.",
+      "The entry's share of the time for runs. The entries without a share divide the rest. An entry that has used all its seeds leaves its time to the others.",
     ),
   },
   "file",
@@ -102,7 +105,7 @@ const nameOf = (what: string) =>
   );
 
 const exclude = key(
-  distinctListOf("a list of cells", {
+  distinctListOf("a list of combinations", {
     ...mapping("a mapping with workload, system, schedule, bug or image", {
       workload: nameOf("a workload"),
       system: nameOf("a system"),
@@ -112,13 +115,13 @@ const exclude = key(
     }),
     minProperties: 1,
   }),
-  "The cells that the campaign leaves out. An entry matches every cell that has all of its values.",
+  "The combinations that the campaign leaves out. An entry matches every combination that has all of its values.",
 );
 
 const shrink = {
   title: "a percentage up to 50%, a duration such as 15m, or off",
   description:
-    "The time for shrinking new findings: a percentage of `budget`, a duration, or `off`. Without a budget, a percentage refers to the time that the runs took. If this key is absent, each new finding on a real cluster may also take 15 minutes, within half of the budget. Default: `10%`.",
+    "The time for shrinking new findings: a percentage of `budget`, a duration, or `off`. Shrinking never gets more than half of the budget. Without a budget, a percentage refers to the time that the runs took. If this key is absent, each new finding on a real cluster may also take 15 minutes. Default: `10%`.",
   anyOf: [
     { type: "string", pattern: "^(50|[1-4]?[0-9](\\.[0-9]+)?) ?%$" },
     duration,
@@ -128,18 +131,18 @@ const shrink = {
 
 const explore = key(
   { title: "true or false", type: "boolean" },
-  "Explores each application before the other runs, as `whitewater explore` does. The explorations share up to a third of `budget`. Without a budget, each gets up to 10 minutes. Default: `false`.",
+  "Explores each application before the other runs, as `whitewater explore` does. The explorations share up to a third of `budget`. Without a budget, each gets up to 10 minutes. Each of the `images` gets its own exploration. `duration` and `schedules` do not apply to explorations. Default: `false`.",
 );
 
 const exploreParts = key(
   integer(1, 256),
-  "Divides each exploration into this many runs, so that parallel jobs or workers can share it. Default: one for each shard.",
+  "Divides each exploration into this many runs, so that parallel jobs or workers can share it. Default: one for each CI shard.",
 );
 
 const maxVacuous = {
   title: "a percentage from 0% to 100%",
   description:
-    "The campaign is `vacuous` if more than this percentage of its runs are vacuous, or if every run of a matrix cell is. Default: `20%`.",
+    "The campaign is `vacuous` if more than this percentage of its runs are vacuous, or if every run of one combination is. Skipped runs do not count. Default: `20%`.",
   type: "string",
   pattern: "^(100|[0-9]{1,2}(\\.[0-9]+)?) ?%$",
 } as const;
@@ -158,7 +161,7 @@ export function campaignSchema(registries: Registries) {
     summary: key(text, "A one-sentence description of the campaign."),
     workloads: key(
       distinctListOf("a list of workloads", when({ type: "object" }, entry, workload)),
-      "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system file in `systems`. An entry with settings of its own is a mapping with `file`.",
+      "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system file in `systems`, and `search` is its search. An entry with settings of its own is a mapping with `file`.",
     ),
     systems: key(
       distinctListOf("a list of systems", systemNameSchema(registries)),
