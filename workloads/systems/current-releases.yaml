@@ -1,5 +1,5 @@
 # Debian 13's releases, each in the safest configuration that its documentation describes. A system file stands for its default
-# run. cluster/docs/results/known-bugs.md has the results.
+# run. workloads/systems/README.md has the results.
 #
 #   npx whitewater campaign current-releases.yaml
 name: current-releases

@@ -4,7 +4,7 @@
 #   npx whitewater run system.yaml
 #
 # Expected verdict: `valid`. A rare run is `invalid`, because a paused primary without a watchdog can discard its successor's commits.
-# See cluster/docs/results/analyses/patroni.md in Whitewater's package.
+# See workloads/systems/README.md in Whitewater's package.
 system: patroni
 summary: PostgreSQL with Patroni and etcd, in strict synchronous mode
 image: { packages: [postgresql, patroni, python3-etcd, etcd-server, curl], suite: trixie }

@@ -9,7 +9,10 @@ t.test("the tutorial finds, shrinks and fixes the lost message", async (t) => {
   const folder = t.testdir();
   const call = (words: string) => callCliIn(folder, ...words.split(" "));
   const codes = [];
-  for (const { language, text } of blocksOf("cluster/docs/courses/lost-message.md")) {
+  const blocks = blocksOf("cluster/docs/courses/maelstrom.md");
+  // The later examples need the reader's own program.
+  const end = blocks.findIndex(({ text }) => text.includes("--bin ./"));
+  for (const { language, text } of blocks.slice(0, end)) {
     if (language === "js") appendFileSync(join(folder, "broadcast.mjs"), text);
     for (const words of (language === "sh" && text.match(/(?<=^npx whitewater ).*/gm)) || [])
       codes.push((await call(words.replace(/^shrink .*/, "$& --budget 5m"))).code);

@@ -21,7 +21,7 @@ import { searchVirtually } from "./search.ts";
 import { showRun } from "./show.ts";
 import { evaluateVirtual, type Planted, runVirtually } from "./virtual-run.ts";
 
-// Measures how many planted bugs the default run of a system file finds. cluster/docs/results/scorecard.md lists the flags.
+// Measures how many planted bugs the default run of a system file finds. cluster/cli/scorecard/README.md lists the flags.
 
 const text = { type: "string" } as const;
 const ofRuns = { variant: text, nemesis: text, duration: text };
