@@ -24,9 +24,10 @@ t.test("the tutorial finds, shrinks and fixes the lost message", async (t) => {
   cpSync(join(folder, "lost"), join(folder, "moved"), { recursive: true });
   t.match(
     await call("run moved"),
-    { code: 1, stderr: "bin: ./system/program" },
-    "a copy warns, and runs the old program",
+    { code: 64, stderr: "bin: ./system/program" },
+    "without a terminal, a copy is refused",
   );
+  t.match(await call("run moved --trust"), { code: 1 }, "a trusted copy runs the old program");
   writeFileSync(join(folder, "all.yaml"), "{ name: all, workloads: [system.yaml], seeds: 1..3 }");
   t.match(await call("campaign all.yaml"), { code: 0 });
 });
