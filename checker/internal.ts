@@ -70,15 +70,20 @@ export { lagNsMax } from "./linearizability/count-lost-writes.ts";
 export { compareOffsets } from "./partitioned-log/offsets.ts";
 export { diagnose } from "./reasons/diagnose.ts";
 export { countsOf } from "./reasons/elements.ts";
+export {
+  type AnomalyName as IsolationAnomalyName,
+  defineName as defineIsolationAnomaly,
+  describeName as describeIsolationAnomaly,
+  excludedBy as levelsForbidding,
+} from "./transactions/anomalies.ts";
 export { levels as isolationLevels } from "./transactions/levels.ts";
 export { assumptions as keyAssumptions } from "./transactions/orders/assumptions.ts";
 export { suspectsIn } from "./trials/conclude/findings.ts";
-export { otherRows } from "./trials/conclude/other-rows.ts";
+export { rows as explorationResults } from "./trials/conclude/other-rows.ts";
 export type { Suspect } from "./trials/conclude/shown-calls.ts";
 export type { ExplorationStats } from "./trials/conclude/stats.ts";
 export { describePair } from "./trials/conclude/words.ts";
 export { requestName } from "./trials/decide/result-names.ts";
-export { table as differenceRows } from "./trials/decide/table.ts";
 export { Exploration } from "./trials/exploration.ts";
 export { type Obstacle, obstacle, type RunDoubt } from "./trials/explored-line.ts";
 export {

@@ -89,12 +89,52 @@ export function describeName(name: AnomalyName): {
   readonly title: string;
   readonly effect: string;
 } {
-  const [, base = name, more] = /^(.*?)(?:-(process|realtime))?$/.exec(name) ?? [];
+  const { base, order } = splitName(name);
   const [title = name, effect = ""] = titles[base] ?? [];
-  if (more === undefined) return { title, effect };
-  const place = more === "process" ? "within a session" : "in real time";
+  if (order === undefined) return { title, effect };
+  const place = order === "process" ? "within a session" : "in real time";
   return {
     title: `${title} ${place}`,
     effect: "a transaction misses a change that was committed before it started",
   };
+}
+
+const definitions: Readonly<Record<string, string>> = {
+  "garbage-read": "A read returned a value that no transaction wrote",
+  "duplicate-elements": "A list contains an element twice",
+  "cyclic-versions": "The versions of one key follow each other in a cycle",
+  G0: "Write dependencies form a cycle",
+  G1a: "A transaction read a write of an aborted transaction",
+  G1b: "A transaction read a value that its writer overwrote before it committed",
+  G1c: "Write and read dependencies form a cycle",
+  "dirty-update": "A transaction committed on top of an aborted write",
+  "incompatible-order": "No single order of writes explains all reads",
+  "future-read": "A transaction read a value that was written later",
+  internal: "A transaction contradicts its own reads or writes",
+  "lost-update": "Two transactions read the same version, and both overwrote it",
+  "torn-append": "A list shows one transaction's appends incompletely, separated or reordered",
+  "non-repeatable-read": "A transaction read a key twice and saw two writers",
+  "non-monotonic-view":
+    "A transaction saw one write of another transaction, and a later read of it missed another write of that transaction",
+  "fractured-read": "A transaction saw one write of another transaction, and missed another",
+  "causality-violation":
+    "A transaction missed a write that it depends on through a chain of reads and session order. If the chain consists only of reads, `parallel-snapshot-isolation` forbids that too",
+  "G-single":
+    "A cycle has one anti-dependency, which is a read of a value that another transaction overwrote",
+  "G-nonadjacent": "A cycle has several anti-dependencies, and none of them are adjacent",
+  "G2-item": "A cycle has two adjacent anti-dependencies",
+};
+
+/** An anomaly's definition, without a period. */
+export function defineName(name: AnomalyName): string {
+  const { base, order } = splitName(name);
+  if (order === undefined) return definitions[base] ?? "";
+  return order === "process"
+    ? `A \`${base}\` cycle exists only if each client's transactions must keep their order`
+    : `A \`${base}\` cycle exists only if a transaction that ended before another began must come first`;
+}
+
+function splitName(name: AnomalyName): { base: string; order: string | undefined } {
+  const [, base = name, order] = /^(.*?)(?:-(process|realtime))?$/.exec(name) ?? [];
+  return { base, order };
 }

@@ -11,7 +11,7 @@ Exit codes:
   0 valid   1 invalid   2 unknown   3 vacuous (a required claim was not tested)
   64 bad arguments or input   69 environment failure   70 internal error   130 interrupted`;
 
-const manualHelp = (page: string): string => `\nManual: ${join(projectRoot, page)}`;
+const manualHelp = (page: string): string => `\nManual: ${join(projectRoot, "cluster/docs", page)}`;
 
 /** Runs the command line; sets `process.exitCode`, never throws. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -40,7 +40,7 @@ export async function runArguments(args: readonly string[]): Promise<void> {
     .showSuggestionAfterError()
     .showHelpAfterError("Run `whitewater --help` for usage.")
     .addHelpText("after", exitCodeHelp)
-    .addHelpText("after", manualHelp("cluster/docs/reference/cli-reference.md"))
+    .addHelpText("after", manualHelp("reference/commands.md"))
     .hook("preAction", checkTimeoutScale)
     .exitOverride();
   for (const [task, commands] of Object.entries(commandGroups)) {

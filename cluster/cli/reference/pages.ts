@@ -1,8 +1,7 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type Argument, Command, type Option } from "commander";
-import { differenceRows, otherRows } from "porcupine-ts/internal";
 import { nodesSchema } from "../../../nemesis/targets/select-nodes.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { campaignSchema } from "../../../workloads/src/reader/campaign-schema.ts";
@@ -19,36 +18,19 @@ import {
 import { systemSchema } from "../../systems/schema/system-schema.ts";
 import { type CommandEntry, commandGroups, commands } from "../command-table.ts";
 import { catalogNames, catalogText } from "../init/catalog.ts";
-import { exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";
+import { exitCodeMeanings, exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";
+import { codeGroups } from "./codes/codes.ts";
 import { describeFault, typeAndDefault } from "./describe-fault.ts";
 import { type KeyRow, keyRows } from "./key-rows.ts";
 
 // Generates the manual's reference tables from the schemas, the faults and the commands. `tools/build/publish-schemas.ts` writes
 // them.
 
-const pages = [
-  "cluster/docs/reference/cli-reference.md",
-  "cluster/docs/reference/system-reference.md",
-  "cluster/docs/explore/explore-results.md",
-  "cluster/docs/courses/maelstrom.md",
-  "workloads/docs/workload-reference.md",
-  "workloads/docs/campaign-reference.md",
-  "workloads/docs/catalog.md",
-  "nemesis/docs/faults.md",
-];
-
-const exitCodeMeanings: Record<keyof typeof exitCodes, string> = {
-  valid: "`valid`: no anomaly was found, or a command without a verdict succeeded.",
-  invalid: "`invalid`: an anomaly was found.",
-  unknown:
-    "`unknown`: the result is inconclusive, for example because a checker reached its time or memory limit.",
-  vacuous: "`vacuous`: a required claim was not tested, for example because no fault took effect.",
-  badInput: "Bad arguments or an invalid input file.",
-  environment:
-    "Environment failure, such as no Docker, a full disk or a fault that could not be healed.",
-  ourBug: "Internal error in Whitewater.",
-  interrupted: "Interrupted. Whitewater has cleaned up.",
-};
+const folder = "cluster/docs/reference";
+/** The test that measures the tables of `detection.md` also writes them. */
+const pages = readdirSync(join(projectRoot, folder))
+  .filter((name) => name !== "detection.md")
+  .map((name) => `${folder}/${name}`);
 
 /** These rows would repeat another row, or the introduction of the system file's reference. */
 const repeatedSystemKeys = [
@@ -70,7 +52,7 @@ export async function generatePages(): Promise<Map<string, string>> {
     ...fileRegions(registries),
     ...(await faultRegions(registries)),
     ...(await cliRegions()),
-    ...resultRegions(),
+    ...codeRegions(),
     ...catalogRegions(),
   };
   const unused = new Set(Object.keys(regions));
@@ -86,7 +68,7 @@ export async function generatePages(): Promise<Map<string, string>> {
   ]);
   for (const name of unused)
     throw new Error(
-      `Add <!-- generated: ${name} --> and <!-- end generated --> to one of ${pages.join(", ")}`,
+      `Add <!-- generated: ${name} --> and <!-- end generated --> to a page in ${folder}`,
     );
   return new Map(filled);
 }
@@ -139,25 +121,26 @@ function catalogRegions(): Regions {
   };
 }
 
-function resultRegions(): Regions {
-  const tableOf = (rows: typeof differenceRows | typeof otherRows) =>
-    table(
-      ["Code", "When", "Result", "Example"],
-      Object.entries(rows).map(([code, row]) => [
-        `\`${code}\``,
-        row.meaning,
-        row.outcome,
-        row.example,
-      ]),
-    );
-  return { "results of differences": tableOf(differenceRows), "other results": tableOf(otherRows) };
+function codeRegions(): Regions {
+  return Object.fromEntries(
+    Object.entries(codeGroups).map(([kind, codes]) => [
+      kind,
+      table(
+        ["Code", "Meaning"],
+        codes.map(({ code, title, meaning }) => [
+          `\`${code}\``,
+          title === undefined ? meaning : `**${title}.** ${meaning}`,
+        ]),
+      ),
+    ]),
+  );
 }
 
 /** Keys with many values, and the pages that explain each value. */
 const valuePages: Record<string, string> = {
-  nemesis: "[Schedules](../../nemesis/docs/schedules.md)",
-  "phases[].faults": "[Schedules](../../nemesis/docs/schedules.md)",
-  consistency: "[Isolation levels](../../checker/docs/isolation-levels.md)",
+  nemesis: "[Schedules](../workloads/schedules.md)",
+  "phases[].faults": "[Schedules](../workloads/schedules.md)",
+  consistency: "[Isolation levels](../workloads/models.md)",
 };
 
 function linkValues(row: KeyRow): KeyRow {
@@ -258,7 +241,7 @@ function commandSection(
   const flags = items
     .filter((item) => shared.has(item))
     .map((item) => `\`${/--[\w-]+/.exec(item)}\``);
-  const guide = manual.endsWith("cli-reference.md") ? "" : ` ([guide](../../../${manual}))`;
+  const guide = manual === "reference/commands.md" ? "" : ` ([guide](../${manual}))`;
   return paragraphs(
     `### whitewater ${call.split(" ")[0]}`,
     `\`${call}\`: ${description}${guide}.`,

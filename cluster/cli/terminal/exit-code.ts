@@ -10,6 +10,19 @@ export const exitCodes = {
   interrupted: 130,
 } as const;
 
+export const exitCodeMeanings: Record<keyof typeof exitCodes, string> = {
+  valid: "`valid`: no anomaly was found, or a command without a verdict succeeded.",
+  invalid: "`invalid`: an anomaly was found.",
+  unknown:
+    "`unknown`: the result is inconclusive, for example because a checker reached its time or memory limit.",
+  vacuous: "`vacuous`: a required claim was not tested, for example because no fault took effect.",
+  badInput: "Bad arguments or an invalid input file.",
+  environment:
+    "Environment failure, such as no Docker, a full disk or a fault that could not be healed.",
+  ourBug: "Internal error in Whitewater.",
+  interrupted: "Interrupted. Whitewater has cleaned up.",
+};
+
 /** An anomaly that was found is never hidden by what went wrong afterwards. */
 export const exitCodePrecedence: readonly number[] = [1, 130, 70, 69, 64, 2, 3, 0];
 

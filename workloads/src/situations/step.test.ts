@@ -1,10 +1,11 @@
-import { readFileSync } from "node:fs";
 import t from "tap";
 import { stringify } from "yaml";
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { oneGroup } from "../../../cluster/interfaces/topology.ts";
+import { situationMeanings } from "./meanings.ts";
 import { ofApplications } from "./of-applications.ts";
 import { ofClusters, ofOneNode } from "./of-clusters.ts";
+import { ofPrograms } from "./of-programs.ts";
 import { entriesFor, type Situation } from "./situation.ts";
 import { inject, isolate, kill } from "./step.ts";
 
@@ -49,19 +50,16 @@ t.test("an entry can be copied from a stored schedule, because it has no YAML al
   for (const entries of tables) t.notMatch(stringify(entries), /\*a\d/);
 });
 
-t.test("the manual describes every situation", async (t) => {
-  const manual = ["systems/default-run", "applications/application-faults"]
-    .map((page) =>
-      readFileSync(new URL(`../../../cluster/docs/${page}.md`, import.meta.url), "utf8"),
-    )
-    .join("")
-    .replaceAll("SERVICE", "ROLE");
-  const names = tables.flat().flatMap(({ situation }) => situation ?? []);
-  const isDescribed = (name: string) =>
-    [name, name.replace(/router|store/g, "ROLE")].some((one) => manual.includes(`\`${one}\``));
+t.test("every situation has a meaning", async (t) => {
+  const entries = [...tables.flat(), ...ofPrograms("n1", "n2")];
+  const names = entries.flatMap(({ situation }) => situation ?? []);
+  const described = Object.keys(situationMeanings).map((name) => name.replace("SERVICE", "ROLE"));
 
   t.same(
-    names.filter((name) => !isDescribed(name)),
+    names.filter(
+      (name) =>
+        !described.includes(name.replace(/router|store/g, "ROLE").replace(/^dns-.*/, "dns-KIND")),
+    ),
     [],
   );
 });

@@ -8,7 +8,10 @@ import {
   transactional,
 } from "./behaviors.ts";
 
-export const detectionPage: URL = new URL("../../../../checker/docs/detection.md", import.meta.url);
+export const detectionPage: URL = new URL(
+  "../../../../cluster/docs/reference/detection.md",
+  import.meta.url,
+);
 
 const plain = (Object.keys(models) as ModelName[]).filter((one) => !transactional.includes(one));
 const words = {
