@@ -85,7 +85,7 @@ export type { ExplorationStats } from "./trials/conclude/stats.ts";
 export { describePair } from "./trials/conclude/words.ts";
 export { requestName } from "./trials/decide/result-names.ts";
 export { Exploration } from "./trials/exploration.ts";
-export { type Obstacle, obstacle, type RunDoubt } from "./trials/explored-line.ts";
+export { type DoubtCode, type Obstacle, obstacle, type RunDoubt } from "./trials/explored-line.ts";
 export {
   type Actor,
   actorName,

@@ -2,7 +2,7 @@
 #
 # Whitewater is not published on npm, so a package with this name there would belong to someone else.
 # Install it from a source that GitHub can reach, and commit package.json and package-lock.json:
-#   npm install --save-dev ./whitewater-1.2.0.tgz    a tarball in this repository, made by npm pack in a clone of Whitewater
+#   npm install --save-dev ./whitewater-2.0.0.tgz    a tarball in this repository, made by npm pack in a clone of Whitewater
 #   npm install --save-dev git+https://...           or a Git URL; npm 12 needs allow-git=root in a committed .npmrc
 name: whitewater
 

@@ -1,21 +1,49 @@
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { callCliIn } from "../../cli/testing/call-cli.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 
-/** A code block. One with a title is a complete file. */
-type Block = { readonly language: string; readonly title?: string; readonly text: string };
+/** A code block. One with a title is a complete file, and `part` says to which kind of file a fragment belongs. */
+type Block = {
+  readonly language: string;
+  readonly title: string | undefined;
+  readonly part: string | undefined;
+  readonly text: string;
+};
 
-export const fence: RegExp = /^( *)```(\w*)(?: title="([^"]+)")?\n(.*?)^\1```$/gms;
+export const fence: RegExp = /^( *)```(\w*)(?: title="([^"]+)"| part="(\w+)")?\n(.*?)^\1```$/gms;
+
+function* filesIn(folder: string): Generator<string> {
+  for (const entry of readdirSync(join(projectRoot, folder), { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    const isBuilt = /^(node_modules|dist|runs|\..*)$/.test(entry.name);
+    if (entry.isDirectory() && !isBuilt) yield* filesIn(path);
+    else if (entry.isFile()) yield path;
+  }
+}
+
+const folders = ["cluster", "workloads", "nemesis", "checker", "reports", ".github"];
+/** All paths are relative to the project's root. */
+export const files: readonly string[] = folders.flatMap((folder) => [...filesIn(folder)]);
+export const pages: readonly string[] = ["README.md", ...files.filter((file) => file.endsWith(".md"))];
+export const manualPages: readonly string[] = pages.filter((page) => /^(README|cluster\/docs\/)/.test(page));
+
+export function read(file: string): string {
+  return readFileSync(join(projectRoot, file), "utf8");
+}
+
+/** A page without its generated regions. */
+export function writtenText(page: string): string {
+  return read(page).replace(/<!-- generated: .*?<!-- end generated -->/gs, "");
+}
 
 /** Commands that need Docker, Redis or the user's own history, or that run until they are stopped. */
 const needsMore = /^(serve|clean|worker|merge whitewater)|system\.yaml|history\.edn|--queue/;
 
-export function blocksOf(page: string): Block[] {
-  const blocks = [...readFileSync(join(projectRoot, page), "utf8").matchAll(fence)];
-  return blocks.map(([, indent = "", language = "", title, text = ""]) => {
-    const unindented = text.replace(new RegExp(`^${indent}`, "gm"), "");
-    return { language, text: unindented, ...(title === undefined ? {} : { title }) };
+export function blocksOf(page: string, which: "all" | "written" = "all"): Block[] {
+  const blocks = [...(which === "all" ? read(page) : writtenText(page)).matchAll(fence)];
+  return blocks.map(([, indent = "", language = "", title, part, text = ""]) => {
+    return { language, title, part, text: text.replace(new RegExp(`^${indent}`, "gm"), "") };
   });
 }
 

@@ -1,6 +1,7 @@
 import {
   defineIsolationAnomaly,
   describeIsolationAnomaly,
+  type DoubtCode,
   explorationResults,
   type IsolationAnomalyName,
   levelsForbidding,
@@ -40,6 +41,15 @@ const outcomes = {
   warning: "A warning, which does not change the verdict",
 };
 
+const reasonsForUnknown: Record<DoubtCode, string> = {
+  "cut-short": "The exploration could not continue.",
+  "unexplained-check": "A check failed, and no race or fault accounts for that.",
+  "missed-effects": "A stand-in may have missed effects.",
+  "unprovoked-outage": "The application had an outage after a fresh start, during controls alone.",
+  "undecided-result": "A result is undecided.",
+  "unsettled-difference": "The exploration ended before it could confirm a difference.",
+};
+
 /** By kind. */
 export const codeGroups: Readonly<Record<string, readonly Code[]>> = {
   anomaly: Object.entries(classes).map(([code, { title, meaning }]) => ({ code, title, meaning })),
@@ -50,6 +60,7 @@ export const codeGroups: Readonly<Record<string, readonly Code[]>> = {
     code,
     meaning: `${row.meaning}. ${outcomes[row.outcome]}. Example: ${row.example} What to do: ${row.advice}.`,
   })),
+  "undecided exploration": codesOf(reasonsForUnknown),
   claim: codesOf(claimMeanings),
   situation: codesOf(situationMeanings),
 };
