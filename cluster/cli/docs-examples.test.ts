@@ -10,7 +10,13 @@ import { findSchemaProblems } from "../../workloads/src/yaml/schema-problems.ts"
 import { parseYamlSource } from "../../workloads/src/yaml/yaml-source.ts";
 import { loadRegistries, programSchema } from "../simulation/registry/registry.ts";
 import { systemSchema } from "../systems/schema/system-schema.ts";
-import { blocksOf, manualPages, pages, runExamples, writeExamples } from "../tools/testing/manual.ts";
+import {
+  blocksOf,
+  manualPages,
+  pages,
+  runExamples,
+  writeExamples,
+} from "../tools/testing/manual.ts";
 import { commands } from "./command-table.ts";
 import { parseNotes } from "./read-notes.ts";
 import { callCliIn } from "./testing/call-cli.ts";
@@ -124,4 +130,3 @@ for (const [page, expected] of Object.entries({
     t.equal(ends.length, expected.length);
   });
 }
-

@@ -41,8 +41,15 @@ t.test("every link leads to a file and a heading that exist", async (t) => {
 
 t.test("every page and heading that a message, a template or a comment names exists", async (t) => {
   const named = files
-    .filter((file) => /\.(tsx?|mjs|yaml|yml|json|go|py)$/.test(file) && !file.includes("/testdata/"))
-    .flatMap((file) => read(file).match(/(?<![\w/])(cluster|workloads|nemesis|checker|reports)\/[\w/-]+\.md(#[\w-]+)?/g) ?? [])
+    .filter(
+      (file) => /\.(tsx?|mjs|yaml|yml|json|go|py)$/.test(file) && !file.includes("/testdata/"),
+    )
+    .flatMap(
+      (file) =>
+        read(file).match(
+          /(?<![\w/])(cluster|workloads|nemesis|checker|reports)\/[\w/-]+\.md(#[\w-]+)?/g,
+        ) ?? [],
+    )
     .concat(commands.map(({ manual }) => `cluster/docs/${manual}`));
   t.ok(named.length > 20);
   t.same(

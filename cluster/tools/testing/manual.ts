@@ -25,8 +25,13 @@ function* filesIn(folder: string): Generator<string> {
 const folders = ["cluster", "workloads", "nemesis", "checker", "reports", ".github"];
 /** All paths are relative to the project's root. */
 export const files: readonly string[] = folders.flatMap((folder) => [...filesIn(folder)]);
-export const pages: readonly string[] = ["README.md", ...files.filter((file) => file.endsWith(".md"))];
-export const manualPages: readonly string[] = pages.filter((page) => /^(README|cluster\/docs\/)/.test(page));
+export const pages: readonly string[] = [
+  "README.md",
+  ...files.filter((file) => file.endsWith(".md")),
+];
+export const manualPages: readonly string[] = pages.filter((page) =>
+  /^(README|cluster\/docs\/)/.test(page),
+);
 
 export function read(file: string): string {
   return readFileSync(join(projectRoot, file), "utf8");

@@ -1,7 +1,7 @@
 import {
+  type DoubtCode,
   defineIsolationAnomaly,
   describeIsolationAnomaly,
-  type DoubtCode,
   explorationResults,
   type IsolationAnomalyName,
   levelsForbidding,
