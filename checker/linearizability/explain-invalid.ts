@@ -21,7 +21,8 @@ const statesShownMax = 3;
 
 const anyAllowed = "an outcome that some order of the surrounding operations allows";
 const stopped = "the check reached a limit";
-const notSmaller = "the check reached a limit before it could prove that the core is minimal";
+const notSmaller =
+  "the check reached a limit before it could prove that the set of operations is minimal";
 
 /**
  * Builds the anomaly for a partition that has no order: its core, and the model's explanation of why the core has none. If

@@ -120,7 +120,7 @@ function checkBatch(
     if (!found.wasRetained(partition, offset, by)) {
       // JetStream delivers a batch one message at a time, so a hole is unlikely but not impossible.
       const reason = "inside one batch, which retention explains only if it overtook that poll";
-      const advice = "retain more messages, or call offsets more often";
+      const advice = "retain more messages, or run offsets more often";
       if (isHole)
         found.doubt(partition, `${who(by)} skipped ${what(message)} ${reason}; ${advice}`);
       return;

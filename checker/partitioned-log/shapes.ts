@@ -63,7 +63,7 @@ export function completedSteps(call: Call, input: unknown, output: unknown): Ste
   const isShort = call.type === "ok" && done.length < asked.length;
   if (isShort || !done.every((step, i) => isSame(step, asked[i]))) {
     const shapes = '["send", key, [offset, value]] and ["poll", {key: [[offset, value], ...]}]';
-    refuseShape(call, `the steps of the call as the result, in the forms ${shapes}`, output);
+    refuseShape(call, `the steps of the operation as the result, in the forms ${shapes}`, output);
   }
   return [...done, ...asked.slice(done.length)];
 }

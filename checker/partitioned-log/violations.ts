@@ -106,7 +106,7 @@ export class Violations {
     if (answer === "maybe")
       this.doubt(
         partition,
-        `a message that no poll received may have replaced ${what(message)}; read the partition again, and then call offsets`,
+        `a message that no poll received may have replaced ${what(message)}; read the partition again, and then run offsets`,
       );
     return answer !== "no";
   }
@@ -115,7 +115,7 @@ export class Violations {
   wasRetained(partition: Partition, offset: Offset | null, by: Call): boolean {
     if (!this.guarantees.hasRetention || isKeptAfter(partition, offset, by)) return true;
     if (mayHaveExpired(partition, offset, by)) return false;
-    const advice = "call offsets after the last poll, and return every offset";
+    const advice = "run offsets after the last poll, and return every offset";
     this.doubt(
       partition,
       `retention may have removed what ${who(by)} lacks in partition ${partition.key}; ${advice}`,

@@ -69,7 +69,7 @@ t.test(
       /"a" must have been set 2 times, but only one .* at those times/,
     );
     const traits = { isMinimal: true, areOthersTimely: true };
-    t.match(reasonByOrders(register, core, null, traits), /between its call and its return/);
+    t.match(reasonByOrders(register, core, null, traits), /between its invocation and its return/);
   },
 );
 

@@ -51,7 +51,7 @@ const listedMax = 6;
 export function theOperations(core: readonly Operation[]): string {
   if (core.length === 1) return `the operation at ${indexesOf(core)}`;
   if (core.length > listedMax) {
-    return `the ${core.length} operations of the core (${indexesOf(core)})`;
+    return `the ${core.length} operations that show the anomaly (${indexesOf(core)})`;
   }
   return `the operations at ${indexesOf(core)}`;
 }

@@ -105,5 +105,5 @@ export class Outages {
 }
 
 export function describeSuspicion({ trial, reason }: Suspicion): string {
-  return `after ${causeOf(trial)}, ${reason}, but no fresh boot confirmed that cause`;
+  return `after ${causeOf(trial)}, ${reason}, but no fresh start of the system confirmed that cause`;
 }

@@ -159,7 +159,7 @@ function rejectOtherNights(parts: readonly Part[]): void {
   for (const part of parts.toSorted((a, b) => startMs(a) - startMs(b))) {
     if (dueMs !== undefined && startMs(part) > dueMs) {
       throw new InputError(
-        `${part.folder} started at ${part.result.startedAt}, long after the shards before it, so it belongs to another night. Pass the shards of one night, or run them all again`,
+        `${part.folder} started at ${part.result.startedAt}, long after the shards before it, so it belongs to another campaign. Pass the shards of one campaign, or run them all again`,
       );
     }
     const waitMs = Math.max(12 * hourMs, part.result.durationMs + hourMs);

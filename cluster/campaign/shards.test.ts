@@ -80,7 +80,7 @@ t.test("a budget may cut random seeds, but not listed ones", async (t) => {
 t.test("duplicate shards and shards of other campaigns are errors", async (t) => {
   for (const [other, message] of [
     [await shard("1/3"), /both contain shard 1\/3/],
-    [await shard("2/3", { hoursAgo: 24 }), /belongs to another night/],
+    [await shard("2/3", { hoursAgo: 24 }), /belongs to another campaign/],
     [await shard("2/4"), /splits into 4 and 3/],
     [await shard("2/3", { seeds: "1..8" }), /not shards of the same campaign/],
     [await shard("2/3", { duration: "11s" }), /not shards of the same campaign/],

@@ -150,7 +150,7 @@ t.test("a wrong `as` is reported when the file is read", async (t) => {
     [
       { ...rename, eventually: { ...lookup, as: "third", scope: "shared" } },
       {},
-      /share one lookup/,
+      /share one `eventually` request/,
     ],
     [{ ...rename, eventually: { ...lookup, as: "user", scope: "session" } }, {}, /only the user/],
   ];

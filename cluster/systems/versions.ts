@@ -7,7 +7,7 @@ export function* checkVersions({ versions = {} }: SystemConfig): Generator<Diagn
   for (const [name, version] of Object.entries(versions)) {
     const problem = (text: string) => problemAt(["versions", name], text);
     if (name === initialVersion)
-      yield problem("this name is reserved for the version that the nodes boot with. Rename it");
+      yield problem("this name is reserved for the version that the nodes start with. Rename it");
     else if (Object.keys(version).length === 0)
       yield problem("expected at least one of image, command, user, env and files");
   }

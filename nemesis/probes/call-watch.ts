@@ -84,7 +84,9 @@ export class CallWatch {
     return [
       `${edge} never made the call \`${name}\``,
       ...(nearest ? [`The nearest call is \`${nearest.name}\`${text}`] : []),
-      ...(opaque ? [`Whitewater cannot read all of this edge, because ${opaque.reason}`] : []),
+      ...(opaque
+        ? [`Whitewater cannot read all calls between these services, because ${opaque.reason}`]
+        : []),
     ].join(". ");
   }
 }

@@ -87,7 +87,7 @@ t.test("claims that no run tested share one notice, and so do excluded claims", 
 
   t.match(noticesOf(result), {
     length: 3,
-    0: /^Some cells never tested a required claim: kv on d.* lacks kill faults\.$/,
+    0: /^Some combinations never tested a required claim: kv on d.* lacks kill faults\.$/,
     1: "No run tested: kill faults, pause faults in a, b (not chosen); pause faults in c (not chosen).",
     2: "Excluded from every run: disk faults in a, b (`survives`).",
   });
@@ -174,6 +174,6 @@ t.test("the claims of cells that did not run stay in the total", async (t) => {
     short(4),
   ].map((one) => summaryOf(one, ""));
 
-  t.equal(claimsInWords(short(4), nights), "1 of 2 claims tested (1 cell did not run)");
+  t.equal(claimsInWords(short(4), nights), "1 of 2 claims tested (1 combination did not run)");
   t.match(claimRows(short(4), nights)[0], ["a", "fault/pause", "0 of 0 runs", "2026-12-02"]);
 });

@@ -52,7 +52,7 @@ export function claimRows(result: WithRuns, nights: readonly CampaignSummary[]):
         const example = reasons[one] === undefined ? "" : `: ${reasons[one]}`;
         return runs[one] ? `${what} in ${plural(runs[one], "run")}${example}` : [];
       });
-      if (listedRuns(tally) === 0) notes.push("not tested, because some cells did not run");
+      if (listedRuns(tally) === 0) notes.push("not tested, because some combinations did not run");
       const tested = `${formatCount(testedRuns(tally))} of ${plural(listedRuns(tally), "run")}`;
       return [subject, text, tested, day ?? "–", notes.join("; ")];
     });
@@ -68,7 +68,7 @@ export function claimsInWords(
   const idle = idleCells(cellsOf(result.runs)).length;
   const notes = [
     ...(excluded > 0 ? [`${formatCount(excluded)} excluded`] : []),
-    ...(idle > 0 ? [`${plural(idle, "cell")} did not run`] : []),
+    ...(idle > 0 ? [`${plural(idle, "combination")} did not run`] : []),
   ];
   const tested = formatCount(tallies.filter((tally) => testedRuns(tally) > 0).length);
   return tallies.length === 0
@@ -125,7 +125,10 @@ export function claimGaps(result: WithRuns): Record<string, string[]> {
     items.length === 0 ? [] : [`${lead}: ${some(items)}.`];
   const excluded = tallyClaims(result).filter(isExcluded);
   return {
-    "Partly tested": notice("Some cells never tested a required claim", partlyTestedCells(result)),
+    "Partly tested": notice(
+      "Some combinations never tested a required claim",
+      partlyTestedCells(result),
+    ),
     "Optional claims": notice("No run tested", byReason(untestedClaims(result), "optional")),
     Excluded: notice("Excluded from every run", byReason(excluded, "excluded")),
   };

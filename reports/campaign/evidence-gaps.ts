@@ -35,8 +35,8 @@ export function hasListedSeeds(result: Evidence): boolean {
 
 /** Describes the skipped runs that a pass needs: each seed that the user listed, or otherwise one run of each cell. */
 function owedInWords(result: Evidence): string[] {
-  const noun = hasListedSeeds(result) ? "listed run" : "cell";
-  const fewer = hasListedSeeds(result) ? "use `seeds: { count: N }`" : "list fewer cells";
+  const noun = hasListedSeeds(result) ? "listed run" : "combination";
+  const fewer = hasListedSeeds(result) ? "use `seeds: { count: N }`" : "list fewer combinations";
   return groupBy(owedRuns(result), ({ skipped }) => skipped).map((all) => {
     const [first] = all;
     const advice = first.skipped === skipReasons.budget ? ` Raise \`budget\`, or ${fewer}.` : "";

@@ -59,9 +59,9 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
   ["proved nothing (the machine was overloaded in 1 run).", { runs: [valid, starved] }],
   ["Action needed: nothing was tested.", { runs: [skipped] }],
   ["passed, but only 1 of 3 runs tested anything.", { runs: [valid, skipped, skipped] }],
-  ["Action needed: 1 of 2 cells", { runs: [valid, { ...skipped, schedule: "clocks" }] }],
+  ["Action needed: 1 of 2 combinations", { runs: [valid, { ...skipped, schedule: "clocks" }] }],
   [
-    "Action needed: 1 of 2 cells",
+    "Action needed: 1 of 2 combinations",
     { runs: [valid, { ...skipped, skipped: "unsupported", schedule: "clocks" }] },
   ],
   ["Action needed: 1 of 2 runs never ran.", { runs: [valid, skipped], hasListedSeeds: true }],
@@ -88,7 +88,7 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
     "Action needed: a run with a known finding also had an inconclusive check",
     { runs: [undecided, valid], baseline },
   ],
-  ["1 cell was only partly tested", { runs: [{ ...found, claims }], baseline }],
+  ["1 combination was only partly tested", { runs: [{ ...found, claims }], baseline }],
   ["No action needed", { runs: [{ ...found, claims }, found], baseline }],
   [
     "Worth a look: the campaign passed, but 1 optional claim was never tested.",

@@ -125,7 +125,9 @@ function gapOf(result: CampaignResult): string | undefined {
     return `only ${ofAll(valid + invalid)} tested anything`;
   const cells = cellsOf(result.runs);
   const idle = cells.filter(({ counts }) => !counts.valid && !counts.invalid).length;
-  return idle > 0 ? `${idle} of ${cells.length} cells of the matrix went untested` : undefined;
+  return idle > 0
+    ? `${idle} of ${cells.length} combinations of the matrix went untested`
+    : undefined;
 }
 
 function neverReached(result: CampaignResult): string | undefined {
@@ -144,7 +146,8 @@ function changeOf(
   if (result.runs.some((run) => run.missedLimitBefore))
     return "the system missed a time limit in a run that was repeated because of overload";
   const partial = partlyTestedCells(result).length;
-  if (partial > 0) return `${plural(partial, "cell was", "cells were")} only partly tested`;
+  if (partial > 0)
+    return `${plural(partial, "combination was", "combinations were")} only partly tested`;
   const [slower] = slowdowns([...earlier, summaryOf(result, "")]);
   if (slower) return `${slower.subject} became slower`;
   const worse = compareBuilds(result).find((one) => one.figures.some((f) => f.worth === "worse"));

@@ -9,7 +9,7 @@ t.test("a search predicts its future only from enough episodes", async (t) => {
       points: [first, { ...first, loadMs: 400_000, ...last }],
     });
 
-  t.match(outlook({ episodes: 31 }), /reached no new situation or log template\.$/);
+  t.match(outlook({ episodes: 31 }), /reached no new kind of fault sequence or log template\.$/);
   t.match(outlook({ episodes: 40 }), /more time would mostly repeat them\.$/);
   t.match(outlook({ episodes: 40, situations: 21 }), /the logs show no new behaviour\.$/);
   t.match(outlook({ episodes: 31, templates: 10 }), /more time is likely to find more\.$/);

@@ -67,8 +67,8 @@ function since(from: SearchPoint, { points, start }: SearchProgress): Required<S
 }
 
 function newsIn({ situations, templates }: SearchPoint): string {
-  if (situations + templates === 0) return "no new situation or log template";
-  return `${plural(situations, "new situation")} and ${plural(templates, "new log template")}`;
+  if (situations + templates === 0) return "no new kind of fault sequence or log template";
+  return `${plural(situations, "new kind")} of fault sequence and ${plural(templates, "new log template")}`;
 }
 
 /** What this campaign reached, and whether the end of the search still reached anything. */
@@ -76,13 +76,13 @@ export function searchInWords(search: SearchProgress): string {
   const { subject, start, points, bootsMs } = search;
   const [own, all] = [since(start, search), since(searchStart, search)];
   const share = Math.floor((100 * own.loadMs) / Math.max(1, bootsMs));
-  const totals = `It has now reached ${plural(all.situations, "situation")} and ${plural(all.templates, "log template")}.`;
+  const totals = `It has now reached ${plural(all.situations, "kind")} of fault sequence and ${plural(all.templates, "log template")}.`;
   const late = points.findLast(({ loadMs }) => loadMs <= 0.75 * all.loadMs);
   return [
     `${printable(subject)} was under load for ${formatCount(share)}% of the time.`,
     points.at(-1)?.effective === undefined
-      ? `It ran ${plural(own.episodes, "episode")}.`
-      : `${formatCount(own.effective)} of ${plural(own.episodes, "episode")} took full effect.`,
+      ? `It ran ${plural(own.episodes, "fault sequence")}.`
+      : `${formatCount(own.effective)} of ${plural(own.episodes, "fault sequence")} took full effect.`,
     `The search reached ${newsIn(own)}.`,
     ...(start.loadMs > 0 ? [totals] : []),
     ...missedInWords(search),

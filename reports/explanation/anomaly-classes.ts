@@ -205,7 +205,8 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
   },
   "missing-effect": {
     title: "Missing effect",
-    meaning: "A call was acknowledged, but the effect that it declares never reached its stand-in.",
+    meaning:
+      "An operation was acknowledged, but the effect that it declares never reached its stand-in.",
   },
   "no-recovery": {
     title: "No recovery",

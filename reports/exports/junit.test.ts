@@ -69,7 +69,7 @@ t.test("a campaign in which nothing ran is never green", async (t) => {
   for (const runs of [[], mixed.runs.slice(-1)]) {
     const xml = formatJUnit(campaign(runs));
     t.match(xml, / errors="1"/);
-    t.match(xml, runs[0] ? "1 cell never ran" : "nothing ran");
+    t.match(xml, runs[0] ? "1 combination never ran" : "nothing ran");
     t.equal(campaignVerdict(campaign(runs)), "vacuous");
   }
 });

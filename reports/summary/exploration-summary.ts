@@ -146,8 +146,8 @@ export function testedSections({ checks }: RunResult): (Section | null)[] {
   return [
     section("Faults at calls", list(tallies)),
     section("Interrupted starts", list(starts)),
-    rows[0] ? { heading: `Pairs: ${tallyOf(pairs)}`, blocks: [] } : null,
+    rows[0] ? { heading: `Pairs of requests: ${tallyOf(pairs)}`, blocks: [] } : null,
     section(null, varying && paragraph(`Not compared, because they vary: ${varying}`)),
-    section(null, table(["pair", "scenario", "status", "trials", "differing", "reason"], rows)),
+    section(null, table(["pair", "race", "status", "trials", "differing", "reason"], rows)),
   ];
 }

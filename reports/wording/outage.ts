@@ -27,7 +27,7 @@ export function describeReports(reports: readonly NodeReport[]): string {
 /** An outage that is over the limit, with what to change. */
 export function describeLateOutage(late: LongestOutage): string {
   const { owedMs = 0, limitMs = 0 } = late.overLimit ?? {};
-  const owed = `service was owed for ${formatMoment(owedMs * 1e6, 1)} of that time`;
+  const owed = `it had to be available for ${formatMoment(owedMs * 1e6, 1)} of that time`;
   const needs = late.fault === undefined ? "" : "If the system needs more nodes, set `needs`. ";
   const said = late.roles?.length ? `Meanwhile, ${describeReports(late.roles)}. ` : "";
   const limit = `The limit is ${formatMoment(limitMs * 1e6, 1)}: \`timeouts.recovery\`, or \`within\` of the \`recovery\` check`;

@@ -31,6 +31,6 @@ t.test("an expression moves below the headline", async (t) => {
 });
 
 t.test("a headline does not end inside code", async (t) => {
-  const text = "Expected `a; b` to be true; the suspect is db";
-  t.same(splitHeadline(text, true), ["Expected `a; b` to be true", "the suspect is db"]);
+  const text = "Expected `a; b` to be true; the likely cause is db";
+  t.same(splitHeadline(text, true), ["Expected `a; b` to be true", "the likely cause is db"]);
 });

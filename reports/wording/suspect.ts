@@ -43,6 +43,8 @@ export function suspectKind(attribution: Omit<Attribution, "calls">): "suspect" 
   return basis === "backlog" || (basis === "calls" && isFew) ? "weak suspect" : "suspect";
 }
 
+export const causeWords = { suspect: "likely cause", "weak suspect": "possible cause" } as const;
+
 /** The attribution in a few words, for the summary of a run. */
 export function suspectClause(
   attribution: Attribution | undefined,
@@ -50,9 +52,9 @@ export function suspectClause(
 ): string {
   if (attribution === undefined || attribution.basis === "none") return "";
   const { suspect, basis } = attribution;
-  if (suspect !== null)
-    return `the ${suspectKind(attribution)} is ${suspectName(attribution, bands)}`;
-  return `no fault was active${basis === "calls" ? " during most of the affected calls" : ""}`;
+  const cause = suspectKind(attribution) === "suspect" ? "the likely cause" : "a possible cause";
+  if (suspect !== null) return `${cause} is ${suspectName(attribution, bands)}`;
+  return `no fault was active${basis === "calls" ? " during most of the affected operations" : ""}`;
 }
 
 /** An attribution in words, for the terminal, the page and Markdown. */
@@ -66,16 +68,18 @@ export type SuspectView = {
 
 export function suspectView(attribution: Attribution, bands: readonly FaultBand[]): SuspectView {
   const { suspect, calls, failed, errors = [], explore } = attribution;
-  const kind = capitalized(suspectKind(attribution));
+  const kind = capitalized(causeWords[suspectKind(attribution)]);
   return {
     title:
-      suspect === null ? "No suspect" : `${kind}: ${printable(suspectName(attribution, bands))}`,
+      suspect === null
+        ? "No likely cause"
+        : `${kind}: ${printable(suspectName(attribution, bands))}`,
     reason: printable(reasonOf(attribution, bands.length > 0)),
     ...(explore && {
       next: { title: "To look for the call that causes it", command: printable(explore) },
     }),
     errors: {
-      title: `Errors logged during the ${failed > 0 ? "affected calls" : "fault and its recovery"}`,
+      title: `Errors logged during the ${failed > 0 ? "affected operations" : "fault and its recovery"}`,
       lines: errors.map(({ node, at, text, count }) =>
         printable(`${formatMoment(at)} ${node}${count > 1 ? ` (${count} times)` : ""} | ${text}`),
       ),
@@ -95,8 +99,8 @@ export function suspectView(attribution: Attribution, bands: readonly FaultBand[
 function reasonOf(attribution: Attribution, hasFaults: boolean): string {
   const { suspect, basis, faults, failed, places, together = 1, unrecovered = [] } = attribution;
   if (basis === "none")
-    return "The check's output has no `unique` argument, so the affected calls are unknown. If your operations have such arguments, print them. `shrink` finds the faults that the failure needs.";
-  const noun = attribution.isSample ? "sampled call" : "affected call";
+    return "The check's output has no `unique` argument, so the affected operations are unknown. If your operations have such arguments, print them. `shrink` finds the faults that the failure needs.";
+  const noun = attribution.isSample ? "sampled operation" : "affected operation";
   const of = (count: number) => `${formatCount(count)} of ${plural(failed, noun)}`;
   const quiet = places.reduce((rest, { calls }) => rest - calls, failed);
   const caveat = hasFaults ? " A later fault may still have hit work that waited in a queue." : "";
@@ -111,7 +115,7 @@ function reasonOf(attribution: Attribution, hasFaults: boolean): string {
   const fact = {
     calls: `${of(suspectedCalls(attribution))} ran, or had background work, during or close to ${ids}${rest}`,
     backlog: `${of(suspectedCalls(attribution))} came before ${ids}, but the logs show that their work lasted until then${rest}`,
-    onset: `Calls began to fail around ${ids}, and kept failing`,
+    onset: `Operations began to fail around ${ids}, and kept failing`,
     silence: `Some traffic did not resume after ${ids}`,
     event: `The failure happened during ${ids} or the recovery from it`,
   }[basis];
@@ -124,6 +128,8 @@ function logLinesOf({ logs, omittedLines }: FailedCall): string[] {
   const width = Math.max(...logs.map(({ node }) => node.length));
   const lines = logs.map(({ node, text }) => printable(`${node.padEnd(width)} | ${text}`));
   if (lines.length === 0 && omittedLines > 0)
-    return ["Only log lines from the time of Whitewater's lookups mention this call."];
+    return [
+      "Only log lines from the time of Whitewater's `eventually` requests mention this operation.",
+    ];
   return omittedLines === 0 ? lines : [...lines, `${plural(omittedLines, "more line")} in logs/`];
 }

@@ -17,7 +17,7 @@ function uncheckedIn({ checks = [] }: Checked): Unchecked | undefined {
 /** Ends the verdict's line: ` · 537 calls unchecked`. Empty if there are none. */
 export function uncheckedAside(result: Checked): string {
   const unchecked = uncheckedIn(result);
-  return unchecked === undefined ? "" : ` · ${plural(unchecked.count, "call")} unchecked`;
+  return unchecked === undefined ? "" : ` · ${plural(unchecked.count, "operation")} unchecked`;
 }
 
 /** Why calls stayed unchecked, and what would check them. Empty if one of the `claims` already says so. */

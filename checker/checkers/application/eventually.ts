@@ -24,7 +24,7 @@ import { weigh } from "./evidence/weigh.ts";
 
 const reasonsMax = 4;
 
-const parts = [part("all-calls", "the final state of every call")];
+const parts = [part("all-calls", "the final state of every operation")];
 
 /**
  * Checks that each object of an application ends in the state that one of its last calls expects. A lookup is a request that
@@ -33,7 +33,7 @@ const parts = [part("all-calls", "the final state of every call")];
  */
 export const checker: Checker = {
   name: "eventually",
-  summary: "acknowledged calls take effect, and no call stays half done",
+  summary: "acknowledged operations take effect, and no operation stays half done",
   options: {},
   required: [],
   examinesCustom: true,
@@ -42,29 +42,29 @@ export const checker: Checker = {
   anomalyClasses: {
     "lost-call": {
       title: "Lost call",
-      meaning: "The system acknowledged a call, but its object is absent.",
+      meaning: "The system acknowledged an operation, but its object is absent.",
     },
     "half-done-call": {
       title: "Half-done call",
-      meaning: "A call with an unknown outcome ended up neither complete nor absent.",
+      meaning: "An operation with an unknown outcome ended up neither complete nor absent.",
     },
     "rejected-call-applied": {
       title: "Rejected call applied",
-      meaning: "The system rejected a call, but the call took effect.",
+      meaning: "The system rejected an operation, but the operation took effect.",
     },
     "duplicate-call": {
       title: "Duplicated call",
-      meaning: "A client sent a call once, and the system created several objects for it.",
+      meaning: "A client sent a request once, and the system created several objects for it.",
     },
     "missing-result": {
       title: "Acknowledgement without a result",
       meaning:
-        "The system acknowledged a call, but its response lacked the id that other calls got.",
+        "The system acknowledged an operation, but its response lacked the id that other responses had.",
     },
     "wrong-final-state": {
       title: "Wrong final state",
       meaning:
-        "An object fits none of the calls that can be its last. An effect is missing or was applied twice, or the response is stale.",
+        "An object fits none of the operations that can be its last. An effect is missing or was applied twice, or the response is stale.",
     },
   },
   parts: () => parts,
@@ -85,7 +85,7 @@ function check(ops: readonly Op[]): ShownResult {
   if (end !== undefined) return end;
   if (warmUp !== undefined && warmUp.verdict !== "valid") return warmUp;
   const accounting = { examined: 0, skipped: { [notLookedUp]: calls.size } };
-  const summary = "the run ended before the final lookups";
+  const summary = "the run ended before the final `eventually` requests";
   return { verdict: "unknown", summary, anomalies: [], accounting };
 }
 
@@ -169,7 +169,10 @@ function whyNoLookup(
   const code = rejected ? "rejected-and-unchecked" : withoutResult;
   if (needsResult === "request" && type !== "ok") {
     const advice = search
-      ? searchProblem(f, search.problem ?? "lists an item whose lookup does not show that call")
+      ? searchProblem(
+          f,
+          search.problem ?? "lists an item whose `eventually` request does not show that operation",
+        )
       : `a ${f} without an acknowledgement has no \`result\` to look up. Add \`find\` to its \`eventually\``;
     return { code, advice };
   }
@@ -188,7 +191,7 @@ function uncheckedIn({ skips, undecided, rules }: Evidence): { count: number; re
   const quoting = new Set(undecided.map(({ code }) => code));
   const groups = Map.groupBy(open, ({ code, advice }) => (quoting.has(code) ? code : advice));
   const reasons = [...groups.values()].map(
-    (same) => `skipped ${plural(same.length, "call")}, because ${same[0]?.advice}`,
+    (same) => `skipped ${plural(same.length, "operation")}, because ${same[0]?.advice}`,
   );
   for (const [f, { search }] of Object.entries(rules))
     if (search?.problem && !groups.has(searchProblem(f, search.problem)))
@@ -245,11 +248,15 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
       `the run cannot decide ${plural(undecided.length, "object")}: ${undecided[0].advice}`,
     );
   const unseen = accounting.skipped[notLookedUp];
-  if (unseen) return result("unknown", `the lookups missed ${plural(unseen, "call")}`);
+  if (unseen)
+    return result("unknown", `the \`eventually\` requests missed ${plural(unseen, "operation")}`);
   const gap = whyVacuous(evidence);
   // The skipped calls may be why nothing was examined.
   if (gap !== null) return result("vacuous", [gap, unchecked.reason].filter(Boolean).join("; "));
-  return result("valid", `the objects of ${plural(accounting.examined, "call")} ended as expected`);
+  return result(
+    "valid",
+    `the objects of ${plural(accounting.examined, "operation")} ended as expected`,
+  );
 }
 
 /** The first objects may all stem from one fault, so the examples are taken at even steps. */
@@ -270,8 +277,9 @@ function whyVacuous({ skips, rules }: Evidence): string | null {
   const blind =
     functionsWith("true-without-the-call").find((f) => !examined.has(f)) ??
     [...examined].find((f) => rules[f]?.isAlwaysTrue);
-  if (blind) return `\`eventually.expect\` of ${blind} is also true for a call that was never made`;
-  if (examined.size === 0) return "no acknowledged call was examined";
+  if (blind)
+    return `\`eventually.expect\` of ${blind} is also true for an operation that never ran`;
+  if (examined.size === 0) return "no acknowledged operation was examined";
   const skipped = functionsWith(withoutResult).find((f) => !examined.has(f));
   if (skipped) return `no acknowledged ${skipped} was examined`;
   // The calls that a fault interrupted are the likeliest to be half done. A guess, or the state of a session, promises nothing.

@@ -46,7 +46,7 @@ function check(ops: readonly Op[]): ShownResult {
   const control = boots.find(({ write, problem }) => write === undefined && problem !== undefined);
   const [undecided] = having("undecided");
   const doubt = control
-    ? `a boot without a kill failed: ${control.problem}`
+    ? `a fresh start without a kill failed: ${control.problem}`
     : undecided && `${undecided.name}: ${undecided.reason}`;
   const isShortened = writes.some(({ name }) => !boots.some(({ write }) => write === name));
   const stats = {
@@ -89,8 +89,8 @@ function anomalyOf(
   const killed = boots.filter(({ write, isKilled }) => write === name && isKilled);
   const failed = killed.filter(({ problem, isOfHost }) => problem !== undefined && !isOfHost);
   const { boot = 0, time = 0, problem } = failed[0] ?? {};
-  const headline = `${caller} does not recover if its first start is killed after ${call} (${failed.length} of ${plural(killed.length, "boot")})`;
-  const failure = `In boot ${boot}: ${problem?.replace(/\.$/, "")}`;
+  const headline = `${caller} does not recover if its first start is killed after ${call} (${failed.length} of ${plural(killed.length, "fresh start")})`;
+  const failure = `In start ${boot}: ${problem?.replace(/\.$/, "")}`;
   const note = `took effect, and ${caller} was then killed`;
   return {
     kind: "custom",

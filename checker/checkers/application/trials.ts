@@ -33,7 +33,7 @@ export const checker: Checker = {
   options: {},
   required: [],
   examinesCustom: true,
-  advice: "The report lists each pair and each call, and the fields that were ignored",
+  advice: "The report lists each pair of requests and each call, and the fields that were ignored",
   anomalyClasses: damageClasses,
   parts: () => parts,
   check: (ops) => withParts(check(ops), parts),

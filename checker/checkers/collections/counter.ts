@@ -86,7 +86,7 @@ export function checkCounter(
     return { ...common, verdict: "unknown", summary };
   }
   if (counts.judged === 0) {
-    const summary = `no ${mayLag ? "settled " : ""}read started after an acknowledged add`;
+    const summary = `no read started ${mayLag ? "at least `settled` " : ""}after an acknowledged add`;
     return { ...common, verdict: "vacuous", summary };
   }
   const summary = `${plural(counts.reads, "read")} explained by the adds (widest range: ${formatCount(counts.widest)})`;

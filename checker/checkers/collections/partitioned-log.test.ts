@@ -247,7 +247,7 @@ t.test("a malformed operation is refused with the expected shape", async (t) => 
     [done(0, "poll"), "{key: [[offset, value], ...]}"],
     [done(0, "poll", null, { k1: ["v0"] }), "{key: [[offset, value], ...]}"],
     [done(0, "txn", [["r", "k1"]], []), 'a list of ["send"'],
-    [done(0, "txn", [["poll"]], []), "the steps of the call"],
+    [done(0, "txn", [["poll"]], []), "the steps of the operation"],
     [done(0, "assign", "k1"), '{"keys"'],
     [done(0, "subscribe", { keys: [] }), 'a value with "group"'],
     [done(0, "commit", { group: "g" }), '{"group": name, "offsets"'],

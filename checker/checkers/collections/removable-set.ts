@@ -66,7 +66,7 @@ export function checkRemovableSet(
     const key = operations.key[timeline.calls[0] ?? 0];
     for (const [id, element] of elementsOf(operations, timeline, set)) {
       if (final.length === 0 && !isFinal)
-        doubt ??= `${timeline.key ?? "the set"} had no ${isSettled ? "settled " : ""}read after its last write`;
+        doubt ??= `${timeline.key ?? "the set"} had no read ${isSettled ? "at least `settled` " : ""}after its last write`;
       const [listing, lacking] = [true, false].map((isPresent) =>
         final.findLast((_, at) => lists[at]?.has(id) === isPresent),
       );

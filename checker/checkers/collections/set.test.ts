@@ -185,6 +185,6 @@ t.test("a pass names the keys without a settled read, and a read shows its nil",
   const { verdict, summary } = checker.check(ops, { settledMs: 0 }, unlimited);
 
   t.equal(verdict, "valid");
-  t.match(summary, /; 1 key had no settled read, .* \(k1\)$/);
+  t.match(summary, /; 1 key had no read at least `settled` after the last write, .* \(k1\)$/);
   t.match(checker.check(ops, {}, unlimited).anomalies[0]?.observed, /read -> null$/);
 });

@@ -79,7 +79,7 @@ function withLastKnown(times: Float64Array): Float64Array {
 
 type Check = NonNullable<Checker["checkOperations"]>;
 
-const keysSettled = part("keys-settled", "a settled read of every written key");
+const keysSettled = part("keys-settled", "a final read of every written key");
 
 /** The parts of a check that has the option `settled`. */
 export function settledParts({ settledMs }: CheckOptions): CheckPart[] {
@@ -99,7 +99,7 @@ function settledKeys(operations: Operations, settledMs: unknown): number | strin
   const names = [...written].flatMap((key) => (read.has(key) ? [] : (operations.keys[key] ?? [])));
   if (names.length === 0) return read.size;
   const shown = `${names.slice(0, 3).join(", ")}${names.length > 3 ? ", ..." : ""}`;
-  return `${plural(names.length, "key")} had no settled read, so a loss there would go unnoticed (${shown})`;
+  return `${plural(names.length, "key")} had no read at least \`settled\` after the last write, so a loss there would go unnoticed (${shown})`;
 }
 
 /**

@@ -104,7 +104,7 @@ export function checkStaleness(
   const violated =
     disagreements.length === 0
       ? null
-      : `settled reads of ${plural(disagreements.length, "key")} disagree`;
+      : `final reads of ${plural(disagreements.length, "key")} disagree`;
   const result = keys.result({ verdict: "valid", summary: measured, violated, stats });
   if (beyond.length > 0) {
     const summary = `${plural(beyond.length, "read was", "reads were")} staler than ${describeBounds(freshness)}: ${measured}`;
@@ -112,7 +112,7 @@ export function checkStaleness(
   }
   if (result.verdict !== "valid") return result;
   if (!keys.evaluations.some(({ couldLag }) => couldLag)) {
-    const which = options["settledMs"] === undefined ? "read" : "settled read";
+    const which = options["settledMs"] === undefined ? "read" : "final read";
     return { ...result, verdict: "vacuous", summary: `no ${which} followed a write to its key` };
   }
   if (stale.every(isAllowed)) return result;

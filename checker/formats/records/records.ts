@@ -253,7 +253,7 @@ export class Records {
       description,
       unknown > 0 && `${plural(unknown, "operation")} may or may not have taken effect`,
       lanes.overlaps > 0 &&
-        `${plural(lanes.overlaps, "call")} did not start after the same client's previous return; such operations count as concurrent`,
+        `${plural(lanes.overlaps, "operation")} did not start after the same client's previous return; such operations count as concurrent`,
       !hasClients && "no column names the client, so the client numbers are arbitrary",
     ].filter((note) => note !== false);
     const sourceLines = Array.from(events, (event) => this.#lines[event % count] as number);

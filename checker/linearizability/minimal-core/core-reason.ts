@@ -33,7 +33,9 @@ export function reasonByOrders(
 }
 
 function withoutOrder(model: Model, core: readonly Operation[], traits: Traits): string {
-  const when = traits.areOthersTimely ? "between its call and its return" : "after its call";
+  const when = traits.areOthersTimely
+    ? "between its invocation and its return"
+    : "after its invocation";
   const whateverElse = `even if every other operation takes effect at any time ${when}, or never`;
   const [only] = core;
   if (core.length === 1 && only !== undefined) {

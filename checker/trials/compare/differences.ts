@@ -90,24 +90,26 @@ export const damageClasses: Readonly<Record<Damage, AnomalyClassText>> = {
   },
   "crashed-service": {
     title: "Crashed service",
-    meaning: "A service exits after this trial, also in a fresh boot.",
+    meaning: "A service exits after this trial, also after a fresh start of the system.",
   },
   "stopped-working": {
     title: "Outage",
-    meaning: "Requests for fresh objects keep failing after this trial, also in a fresh boot.",
+    meaning:
+      "Requests for fresh objects keep failing after this trial, also after a fresh start of the system.",
   },
   "unfinished-work": {
     title: "Unfinished work",
-    meaning: "Background work stays pending after this trial, also in a fresh boot.",
+    meaning:
+      "Background work stays pending after this trial, also after a fresh start of the system.",
   },
   "extra-effect": {
     title: "Extra data",
     meaning:
-      "The trial has data that is absent without a race or a fault. A call took effect twice, left a trace, or failed to delete it.",
+      "The trial has data that is absent without a race or a fault. A request took effect twice, left a trace, or failed to delete it.",
   },
   "impossible-state": {
     title: "Impossible state",
-    meaning: "The calls left a state that they never leave without a race or a fault.",
+    meaning: "The requests left a state that they never leave without a race or a fault.",
   },
   "wrong-response": {
     title: "Wrong response",
@@ -119,7 +121,7 @@ export const damageClasses: Readonly<Record<Damage, AnomalyClassText>> = {
   },
   "wrong-number": {
     title: "Wrong number",
-    meaning: "A count or a sum differs from what the calls leave without a race or a fault.",
+    meaning: "A count or a sum differs from what the requests leave without a race or a fault.",
   },
   "server-error": {
     title: "Server error",

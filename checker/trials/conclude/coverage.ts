@@ -77,7 +77,7 @@ export function whyIncomplete(run: ExplorationRun): string | undefined {
     ? plural(lacking.length, "write", "pairs and writes")
     : plural(lacking.length, "pair");
   if (lacking[0])
-    return `the budget ended before the first tier of ${count}, such as ${lacking[0]}. Leave out \`--budget\` to test them all, or pass \`--sample\` if a sample is enough`;
+    return `the budget ended before the first round for ${count}, such as ${lacking[0]}. Leave out \`--budget\` to test them all, or pass \`--sample\` if a sample is enough`;
   const planned = run.comparisons.flatMap(({ pair }) => (pair.scenario ? [] : pair));
   const tried = planned.filter(({ name }) => !(name in skipped)).flatMap(writesOf);
   // Two writes may exclude each other, but each must work in some pair.
@@ -325,8 +325,10 @@ function whyBlind(comparison: Comparison, effects: Effects, run: ExplorationRun)
   const overlaps = ({ calls: [first, second] }: Trial) =>
     first && second && second.index < (run.completions.get(first.index)?.index ?? Infinity);
   const served = passed.filter(({ calls }) => calls.some(({ outcome }) => outcome === "ok"));
-  if (served.length === 0) return "no call was acknowledged";
-  return pair.kind === "retry" || served.some(overlaps) ? undefined : "the calls never overlapped";
+  if (served.length === 0) return "no request was acknowledged";
+  return pair.kind === "retry" || served.some(overlaps)
+    ? undefined
+    : "the requests never overlapped";
 }
 
 function notesOn({ pair, learned, tests }: Comparison): string[] {

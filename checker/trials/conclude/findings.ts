@@ -186,7 +186,7 @@ function outagesOf(pair: PlannedPair, exploration: Exploration): Found[] {
 }
 
 function shareOf({ count, total, deviation }: Found): string {
-  return `${count} of ${plural(total, deviation ? "trial" : "boot")}`;
+  return `${count} of ${plural(total, deviation ? "trial" : "fresh start")}`;
 }
 
 function adviceOf({ code, explained }: Found): string {

@@ -193,7 +193,7 @@ function openIn(comparison: Comparison, { exploration, end }: ExplorationRun): O
   const advice = "The two may deadlock. If they are only slow, raise `timeouts.operation`";
   return [
     ...outages.map((one) => occurrenceOf("unconfirmed", describeSuspicion(one), one.trial)),
-    ...counted("a call got no response", hung.length > 1 ? hung : [], advice),
+    ...counted("a request got no response", hung.length > 1 ? hung : [], advice),
     ...(lost
       ? counted(lost, tests, "Check that read after a single request")
       : counted(lack, open)),

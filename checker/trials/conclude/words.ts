@@ -70,9 +70,9 @@ export function describePair(
 ): string {
   const [is, run, runs, does] =
     tense === "past" ? ["was", "ran", "ran", "did"] : ["is", "run", "runs", "do"];
-  if (kind === "retry") return `one ${one} call ${is} sent twice`;
+  if (kind === "retry") return `one ${one} request ${is} sent twice`;
   if (kind === "sweep") return `${one} ${runs} with a fault at one of its calls`;
-  const both = `${one === other ? `two ${one} calls` : `${one} and ${other}`} ${run} at once`;
+  const both = `${one === other ? `two ${one} requests` : `${one} and ${other}`} ${run} at once`;
   const clauses: Partial<Record<ScenarioName, string>> = {
     twice: `${both} with the same arguments`,
     shared: `${both} ${step === "user" ? "for two objects of one user" : `on the same object from ${step}`}`,
@@ -82,7 +82,7 @@ export function describePair(
     work: `${one} ${runs} during the background work of ${step}`,
     early: `the background ${other} ${runs} before the response of ${one}`,
     workers: `two workers ${does} the ${one} at once`,
-    jobs: `two workers ${does} the ${one} for two calls at once`,
+    jobs: `two workers ${does} the ${one} for two requests at once`,
   };
   return (scenario && clauses[scenario]) ?? both;
 }
@@ -98,7 +98,7 @@ export function describeOrder({ calls }: Trial, pair: PlannedPair): string {
   const [f] = pair.operations;
   if (pair.kind === "sweep") return calls[0] ? `${f} without a fault` : `the objects before ${f}`;
   const names = calls.map(({ slot }) => actorName(pair, slot));
-  return names.length === 1 ? `${names[0]} alone` : names.join(", then ") || "neither call";
+  return names.length === 1 ? `${names[0]} alone` : names.join(", then ") || "neither request";
 }
 
 /** Such as "the response to COMMIT 91bc (api → db) was lost during pay". */

@@ -26,9 +26,11 @@ export function doubtAbout(one: LabelledDifference, context: RuleContext): strin
   if (trial.reads[one.read]?.isChange)
     return "All trials share that number, so late work of another trial may have changed it. If so, add `drained`";
   if (isNoisy(one, context) && !(failureSigns[0] && one.label === "not applied"))
-    return "A correct application may record that a call waited or was retried";
+    return "A correct application may record that a request waited or was retried";
   if (one.source) return bySource[one.source];
-  return isLater(one, context) ? "A background job may have seen only the later call" : undefined;
+  return isLater(one, context)
+    ? "A background job may have seen only the later request"
+    : undefined;
 }
 
 /** Whether the system file leaves open that this may happen twice. */

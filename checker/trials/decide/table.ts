@@ -136,7 +136,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   "illegal-state": {
     outcome: "finding",
     meaning:
-      "The `expect` of a lookup is false, a command in `check` prints an extra line, a stand-in has an extra effect, or the name of a deleted object cannot be used again. A difference that fits no row also gets this code",
+      "The `expect` of `eventually` is false, a command in `check` prints an extra line, a stand-in has an extra effect, or the name of a deleted object cannot be used again. A difference that fits no row also gets this code",
     example: "Two likes at once count as one.",
     advice:
       "For a race, read and write in one statement, or lock the row first. For a fault, look for an ignored error",
@@ -147,9 +147,9 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "lost-data": {
     outcome: "finding",
-    meaning: "Data is missing that every legal state has (the label *lost*)",
+    meaning: "Data is missing that serial requests always leave (the label *lost*)",
     example: "A rename saves the whole row, and so undoes an edit.",
-    advice: "Look for a write, a cache or a job that relies on data from before the other call",
+    advice: "Look for a write, a cache or a job that relies on data from before the other request",
     applies: ({ label }) => label === "lost",
   },
   "repeated-data": {

@@ -28,7 +28,7 @@ const guesses: Readonly<Record<Role, Guess>> = {
     words:
       /\b(duration|elapsed|latency|took|attempts?|retries)\b|. ms$|^id$|(partition|shard|worker) ?id$/,
     types: ["number"],
-    meaning: "may record that a call waited or was retried",
+    meaning: "may record that a request waited or was retried",
   },
   version: {
     words: /\b(version|revision)\b/,

@@ -165,7 +165,7 @@ t.test(
 
     t.match(run("edit+edit", { bug: "breaks the list" }).result, {
       verdict: "invalid",
-      summary: /kept failing for all trials .* \(2 of 2 boots\)/,
+      summary: /kept failing for all trials .* \(2 of 2 fresh starts\)/,
     });
     t.match(busy.result, { verdict: "unknown", summary: /did not drain/ });
     t.notMatch(JSON.stringify(busy.ops), "hidden-", "a field with the name of a secret is masked");

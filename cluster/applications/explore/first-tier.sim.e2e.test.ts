@@ -35,7 +35,10 @@ t.test("a budget that ends before the first tier leaves the run vacuous", async 
   const result = explored("edit", { durationMs: 10_000 });
 
   t.ok(result.seconds < 15);
-  t.match(result, { verdict: "vacuous", summary: /before the first tier of \d+ pairs.*--sample/ });
+  t.match(result, {
+    verdict: "vacuous",
+    summary: /before the first round for \d+ pairs.*--sample/,
+  });
 });
 
 t.test("no race starts after the budget", async (t) => {
@@ -56,7 +59,7 @@ t.test("without a budget, the first tier goes on, and the later ones do not", as
 
   t.match(result, { verdict: /^valid$/, summary: /cut short the races/ });
   t.notMatch(result.summary, /budget ended first/);
-  t.match(result.progress, /the first tier of \d+ more pairs will take about/);
+  t.match(result.progress, /the first round for \d+ more pairs of requests will take about/);
   t.notMatch(explored("edit+edit", { durationMs: 600_000 }).summary, "cut short");
 });
 

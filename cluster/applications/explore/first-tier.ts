@@ -58,7 +58,7 @@ export class Forecast {
     if (nowNs < this.#nextNs || !this.#steps[0] || !lacking[0]) return undefined;
     this.#nextNs = nowNs + forecastEveryNs;
     const leftNs = lacking.reduce((sum, one) => sum + this.#usualNs(laneOf(one)), 0);
-    return `the first tier of ${plural(lacking.length, "more pair")} will take about ${formatDuration(leftNs / 1e6)}`;
+    return `the first round for ${plural(lacking.length, "more pair")} of requests will take about ${formatDuration(leftNs / 1e6)}`;
   }
 
   #usualNs(wanted: Lane): number {

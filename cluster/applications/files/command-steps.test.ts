@@ -64,7 +64,7 @@ t.test("later steps and their lookups use the result in a run", needsShell, asyn
 
   await load(12);
 
-  t.match(await check(), { verdict: /^valid$/, summary: /6 calls/ });
+  t.match(await check(), { verdict: /^valid$/, summary: /6 operations/ });
   t.equal(ops.filter(({ command }) => command).length, 6);
 });
 

@@ -74,7 +74,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     "complete or absent",
     "book a ok, book b info, book c info, book d fail",
     { a: 2, b: 2 },
-    /^valid.* 3 calls/,
+    /^valid.* 3 operations/,
   ],
   [
     "lost",
@@ -83,11 +83,16 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     /^lost-call.*"ref":"a".*GET \/a returned 404.*body.tickets.*timeouts.drain.*redelivery/,
   ],
   ["half done", "book a info", { a: 0 }, /^half-done-call/],
-  ["stale", "book a ok 1, book a ok 3", { a: 1 }, /^wrong-final-state.*fits the earlier call/],
+  ["stale", "book a ok 1, book a ok 3", { a: 1 }, /^wrong-final-state.*fits the earlier operation/],
   ["an unknown cancel", "book a ok, cancel a info, book b ok, cancel b info", { a: 2 }, /^valid/],
   ["a failed cancel", "book a ok, cancel a fail", {}, /^lost-call/],
   ["absent after an acknowledgement", "book a ok, book a info", {}, /^lost-call/],
-  ["never absent", "book a ok, book b info", { a: 2, "*": 0 }, /^vacuous.*skipped 1 call.*absent/],
+  [
+    "never absent",
+    "book a ok, book b info",
+    { a: 2, "*": 0 },
+    /^vacuous.*skipped 1 operation.*absent/,
+  ],
   [
     "a custom absent",
     "book b info",
@@ -106,7 +111,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     "always true",
     "book a ok",
     { a: 2 },
-    /^vacuous.*never made/,
+    /^vacuous.*never ran/,
     bookWith({ expect: "${status > 0}" }),
   ],
   [
@@ -136,14 +141,14 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     "ids from the server",
     "book a ok, book b info",
     { a: 2, b: 0 },
-    /^vacuous.*mayBeUnchecked.*skipped 1 call.*result/,
+    /^vacuous.*mayBeUnchecked.*skipped 1 operation.*result/,
     bookWith({ http: "GET /${result.ref}" }),
   ],
   [
     "unchecked on purpose",
     "book a ok, book b info",
     { a: 2, b: 0 },
-    /^valid.*skipped 1 call/,
+    /^valid.*skipped 1 operation/,
     bookWith({ http: "GET /${result.ref}", mayBeUnchecked: true }),
   ],
   [

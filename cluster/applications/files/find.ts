@@ -98,12 +98,12 @@ export function findProblem(
     return "expected either `http`, or both `in` and `run`";
   if (http !== undefined && isProgram) return "with a client program, expected `in` and `run`";
   if (variablesIn(run).some((name) => listNames.includes(name)))
-    return "`run` is no template. Print the objects of all calls";
+    return "`run` is no template. Print the objects of all operations";
   if (variablesIn(find).includes("cursor") && next === undefined)
     return 'uses `cursor`, so it needs an expression such as next: "${body.next}"';
   const { needsResult } = eventually || {};
   if (needsResult !== "request")
-    return "applies only to a lookup whose request uses `result`. Remove it";
+    return "applies only to an `eventually` request that uses `result`. Remove it";
   const hasUnique = Object.values(args).some(({ kind }) => kind === "unique");
   return hasUnique
     ? null

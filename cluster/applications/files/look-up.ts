@@ -30,7 +30,7 @@ export async function lookUp(
   const { system } = caller.channel;
   const { customOperations, logIn, errorIf } = system;
   const request = requestOf(invocation, operation, system);
-  if (request === undefined) throw new RangeError(`${f} has no lookup`);
+  if (request === undefined) throw new RangeError(`${f} has no \`eventually\` request`);
   const { scope } = customOperations.get(f)?.eventually || {};
   const sender = { ...caller, values: { ...caller.values, ...page } };
   const sent = await sendLookup(request, sender, scope, within);

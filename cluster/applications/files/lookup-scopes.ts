@@ -42,7 +42,7 @@ export function lookupScopes(written: SystemConfig, { report }: Context): Map<st
     if (scope !== undefined && scope !== stated?.scope)
       report({
         path,
-        message: `scope: expected ${stated?.scope}, because ${stated?.f} has the same lookup, got ${scope}`,
+        message: `scope: expected ${stated?.scope}, because ${stated?.f} has the same \`eventually\` request, got ${scope}`,
       });
     const used = alike.flatMap((one) => one.used);
     const ofUsers = [...sessionNames(written), ...userNames(written)];
@@ -55,7 +55,7 @@ export function lookupScopes(written: SystemConfig, { report }: Context): Map<st
       report({ path: ["operations", f, "eventually", "as"], message: `as: ${problem}` });
     if (as && other && stated?.scope === "shared")
       refuse(
-        `with \`scope: shared\`, ${f} and ${other.f} share one lookup. Give both the same \`as\`, or use \`scope: user\``,
+        `with \`scope: shared\`, ${f} and ${other.f} share one \`eventually\` request. Give both the same \`as\`, or use \`scope: user\``,
       );
     if (isSeenByOther && stated?.scope === "session")
       refuse(

@@ -66,7 +66,7 @@ t.test("a call to the whole object is not examined if nothing shows its effect",
 t.test("the check says that it cannot tell if a value is stored in another format", async (t) => {
   const { summary } = await checkOf(t, "pad v7 ok, pad v8 info, pad v9 ok", ["x007"]);
 
-  t.match(summary, /skipped 3 calls, because .* the run cannot tell/);
+  t.match(summary, /skipped 3 operations, because .* the run cannot tell/);
 });
 
 t.test("a response that `errorIf` matches neither acknowledges nor loses a call", async (t) => {

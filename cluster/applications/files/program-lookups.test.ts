@@ -58,5 +58,8 @@ t.test("a mistake in a program's lookup is refused with its line", async (t) => 
   t.throws(() => read("operation: save"), /s.yaml:9:.*readOnly: true/);
   t.throws(() => read("key: k"), /s.yaml:9:.*missing `operation`/);
   t.throws(() => read('operation: show, value: ["${typo}"]'), /s.yaml:9:.*unknown variable `typo`/);
-  t.throws(() => read("operation: show", ""), /s.yaml:9:.*only to the lookup of a client program/);
+  t.throws(
+    () => read("operation: show", ""),
+    /s.yaml:9:.*only to the `eventually` request of a client program/,
+  );
 });

@@ -18,7 +18,10 @@ export function* checkLookupKind(
 ): Generator<Diagnostic> {
   const [misplaced, problem] =
     written.client === undefined
-      ? [["operation", "key", "value"], "applies only to the lookup of a client program"]
+      ? [
+          ["operation", "key", "value"],
+          "applies only to the `eventually` request of a client program",
+        ]
       : [["http", "tcp", "headers", "body", "form"], "a client program looks up with `operation`"];
   for (const key of misplaced.filter((one) => one in lookup))
     yield { path: [...path, key], message: `${key}: ${problem}`, at: "key" };

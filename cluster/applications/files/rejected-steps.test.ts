@@ -2,7 +2,7 @@ import t from "tap";
 import { openRun, WebApplication } from "../../systems/testing/web-application.ts";
 
 const [paid, amount] = ["${body.amount > 0}", "${body.amount === value.amount}"];
-const unchecked = /^valid.*skipped 2 calls, .*cannot tell whether a rejected pay took.*unique/;
+const unchecked = /^valid.*skipped 2 operations, .*cannot tell whether a rejected pay took.*unique/;
 
 /** The shop rejects every payment but the first. */
 const cases = [

@@ -187,7 +187,9 @@ function* untilDrained(
     }
     if (round % roundsPerProgressLine === 2) {
       const busy = drained.find((one) => !holds(one));
-      const what = busy ? describeCommand(busy) : plural(unsettled + missing, "unsettled object");
+      const what = busy
+        ? describeCommand(busy)
+        : `${plural(unsettled + missing, "object")} without a correct final state`;
       onProgress?.(`waiting up to ${durationText(limitMs)} for the system to drain: ${what}`);
     }
     yield* sleep(pollMs);

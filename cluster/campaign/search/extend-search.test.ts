@@ -31,7 +31,7 @@ t.test(
     const words = merged && searchInWords(merged.progress);
     t.match(
       words,
-      "6 of 8 episodes took full effect. The search reached 3 new situations and 1 new log template.",
+      "6 of 8 fault sequences took full effect. The search reached 3 new kinds of fault sequence and 1 new log template.",
     );
     t.match(words, 'It missed 1 log template that earlier campaigns reached: "installed".');
   },

@@ -81,10 +81,10 @@ t.test("only what no earlier boot or campaign has reached counts as new", async 
   const second = await runSearch("second", ["voting", "voting"]);
 
   t.match(searchesInWords(first.result), [
-    /1 new situation and 2 new log templates\. .* more time is likely to find more/,
+    /1 new kind of fault sequence and 2 new log templates\. .* more time is likely to find more/,
   ]);
   t.match(searchesInWords(second.result), [
-    /2 of 2 episodes took full effect\. The search reached no new situation or log template\./,
+    /2 of 2 fault sequences took full effect\. The search reached no new kind of fault sequence or log template\./,
   ]);
   t.match(second.result.searches, [
     { start: { episodes: 2 }, points: { length: 4 }, newTemplates: { length: 0 } },

@@ -21,11 +21,11 @@ export function declareExplore(command: Command): void {
     )
     .option(
       "--budget <time>",
-      "the time for the trials, not counting the system's start (default: 10m, or longer if the first tier of all pairs needs it)",
+      "the time for the trials, not counting the system's start (default: 10m, or longer if the first round needs it)",
     )
     .option(
       "--sample",
-      "test only what fits the budget, and pass even if that leaves pairs untested",
+      "test only what fits the budget, and pass even if that leaves pairs of requests untested",
     )
     .option(
       "--only <names>",

@@ -17,7 +17,7 @@ export function declareTest(command: Command): void {
     .argument("[paths...]", `saved tests, or folders of them (default: ${testsFolder})`)
     .option(
       "--budget <time>",
-      "the time limit for all tests of one system (default: 10m for each boot)",
+      "the time limit for all tests of one system (default: 10m for each fresh start of the system)",
     )
     .option("--baseline <file>", "accept the results that this baseline file lists")
     .option(...systemDriverFlag, "auto")

@@ -44,7 +44,7 @@ async function save(runDir: string, numbers: readonly string[], folder: string):
   const start = findings.map(repeatedBy).find(isStartName);
   if (start !== undefined)
     throw new InputError(
-      `an interrupted start needs boots of its own, so it cannot be a test. Repeat it with \`whitewater explore --only\``,
+      `an interrupted start needs fresh starts of the system, so it cannot be a test. Repeat it with \`whitewater explore --only\``,
     );
   const [system, variant] = [await systemOf(runDir, subject), formatVariant(chosen)];
   const files: string[] = [];

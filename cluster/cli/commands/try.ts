@@ -75,7 +75,7 @@ export function declareTry(command: Command): void {
       "after",
       `
 Starts the system, runs each operation of its model, prints the requests and responses, and checks them against
-the model. For an application, it also prints the services, the lookups and the invariants. No fault is injected.
+the model. For an application, it also prints the services, the \`eventually\` requests and the invariants. No fault is injected.
 The nodes are removed afterwards, and their logs are saved.
 
 Examples:

@@ -9,7 +9,7 @@ import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { fillNightly, nextForNightly } from "./nightly-workflow.ts";
 
 const folder = "cluster/cli/templates";
-const searchOfSystem = `# The search composes new sequences of faults every night, and reports what earlier nights did not reach.
+const searchOfSystem = `# The search generates new fault sequences in every campaign, and reports what earlier campaigns did not reach.
 # Add default to the list for the default run.
 workloads: [search]
 systems: [system.yaml]`;

@@ -1,11 +1,11 @@
 
 operations:
-  # This request only shows that the entry responds. Replace it with the calls that change your data.
+  # This request only shows that the entry responds. Replace it with the requests that change your data.
   ping:
     readOnly: true
     http: GET /
     ok: "${status < 500}"
-  # After the faults, `eventually` must hold for each acknowledged call. `value` has the call's arguments.
+  # After the faults, `eventually` must hold for each acknowledged operation. `value` has the operation's arguments.
   # order:
   #   args: { ref: unique, quantity: 1..4 }
   #   http: POST /orders

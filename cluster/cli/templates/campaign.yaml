@@ -22,7 +22,7 @@ expect: { M28: invalid }
 # For a system file: compare two versions.
 # images: [store:2.3, store:2.4]
 
-# A heartbeat URL, called after each campaign that tested something. Your monitor alerts you if the calls stop.
+# A heartbeat URL, requested after each campaign that tested something. Your monitor alerts you if the requests stop.
 # ${secret.NAME} reads an environment variable.
 # ping: ${secret.PING_URL}
 # notify: { slack: "${secret.SLACK_URL}" } # receives the verdict and new findings; use json for other webhooks

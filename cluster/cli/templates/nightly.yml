@@ -56,7 +56,7 @@ jobs:
           # A run needs its copies of files such as .env. Whitewater masks only the secrets that it recognizes in them.
           include-hidden-files: true
 
-  # This job gives the night's verdict. Only it can see a missing shard, or a state that no shard reached.
+  # This job gives the campaign's verdict. Only it can see a missing shard, or a state that no shard reached.
   merge:
     needs: campaign
     if: ${{ !cancelled() }}
@@ -86,7 +86,7 @@ jobs:
           node_modules/.bin/whitewater merge "${shards[@]}" --notify campaign.yaml --out "$NIGHT"
         env:
           PING_URL: ${{ secrets.PING_URL }} # for `ping` in the campaign file
-      # nights.jsonl has a summary of each earlier night, so the next one needs only the files of this one.
+      # nights.jsonl has a summary of each earlier campaign, so the next one needs only the files of this one.
       - if: always()
         run: if [ -e "$NIGHT/campaign.json" ]; then find whitewater-runs -mindepth 1 -maxdepth 1 -type d ! -path "$NIGHT" -exec rm -r {} +; fi
       - uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5

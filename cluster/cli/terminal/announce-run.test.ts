@@ -137,7 +137,7 @@ t.test("a lookup prints its wrong value, the errors and the unchecked calls", as
 
   t.match(text, "Observed: body.categories was [1] (GET /posts/7).");
   t.match(text, "Expected: body.categories[0] === 2 (after publish).");
-  t.match(text, /Suspect: kill on db.*api \(2 times\) \| Error/s);
-  t.match(text, /INVALID .* 537 calls unchecked\n +Unchecked +their ids are unknown/);
+  t.match(text, /Likely cause: kill on db.*api \(2 times\) \| Error/s);
+  t.match(text, /INVALID .* 537 operations\s+unchecked\n +Unchecked +their ids are unknown/);
   t.notMatch(text, /raw text|title/);
 });

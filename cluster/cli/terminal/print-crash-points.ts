@@ -16,8 +16,13 @@ export function printCrashPoints(output: Output, { crashPoints: all, verdict }: 
     );
     return;
   }
-  const row = (label: string, mark: NonNullable<Row["mark"]>, say: (names: string[]) => string) => {
-    const names = all.flatMap(({ name, status }) => (status === label ? name : []));
+  const row = (
+    wanted: string,
+    mark: NonNullable<Row["mark"]>,
+    say: (names: string[]) => string,
+  ) => {
+    const label = wanted === "suspect" ? "likely cause" : wanted;
+    const names = all.flatMap(({ name, status }) => (status === wanted ? name : []));
     return names.length === 0 ? [] : [{ mark, label, text: say(names) }];
   };
   const rest = verdict === "invalid" ? "Select others with --only" : "Raise --budget";

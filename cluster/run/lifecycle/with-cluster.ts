@@ -75,7 +75,7 @@ async function start(
     if (!isSuspect || !/^E_(NODE_|INPUT|AGENT)/.test(failure.code ?? "")) throw error;
     if (boots.passesTls || !boots.hasFailedTls) {
       failure.message +=
-        "\n  This boot had the call proxy. To rule it out, use `try` or `explore --no-calls`.";
+        "\n  The system was started with the call proxy. To rule it out, use `try` or `explore --no-calls`.";
       throw error;
     }
     request.onProgress("a client insists on TLS, so Whitewater tries again and leaves TLS alone");

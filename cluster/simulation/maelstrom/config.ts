@@ -60,7 +60,7 @@ export const configKeys = {
     { title: "a number from 0 to 1", type: "number", minimum: 0, maximum: 1 },
     "The share of operations that must succeed.",
   ),
-  strict: key(boolean, "Whether findings that Maelstrom accepts make a run `invalid`.", false),
+  strict: key(boolean, "Whether anomalies that Maelstrom accepts make a run `invalid`.", false),
   realTime: key(boolean, "Whether to use real processes even for JavaScript and Go.", false),
   bundle: key(oneOf(["javascript", "wasi"]), "Set in a run's copy, whose `bin` is already built."),
 } as const;

@@ -29,7 +29,7 @@ export function openProgramClient(options: {
 
   async function lookUp(call: Call): Promise<Completion> {
     const { readOf } = customOperations?.get(call.f)?.eventually || {};
-    if (readOf === undefined) throw new RangeError(`${call.f} has no lookup`);
+    if (readOf === undefined) throw new RangeError(`${call.f} has no \`eventually\` request`);
     const name = `lookup-${user.name}-${user.home}`;
     const own = reader ?? { ...user, name, number: programs.reserveNumber() };
     reader = own;

@@ -100,7 +100,7 @@ export function edgeTargets({
       const edges = matchingEdges(view, parameters, traits);
       if (edges.length === 0) return "no matching services called each other in the warm-up";
       const free = edges.filter((edge) => areFree(linksOf(edge, view.topology.roles), view));
-      if (free.length === 0) return "another fault was active on the edge";
+      if (free.length === 0) return "another fault was active between these services";
       const edge = rng.pick(free);
       const links = linksOf(edge, view.topology.roles);
       const detail = { ...edge, ...choose(parameters, rng) };

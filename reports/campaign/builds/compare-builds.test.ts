@@ -82,7 +82,7 @@ t.test("a difference in every pair is significant, but a mixed one is not", asyn
   });
   t.equal(
     comparison && comparisonInWords(comparison),
-    "2.4 compared with 2.3: 12 pairs of runs in 1 cell. Worse: longest outage 4,010 ms instead of 1,200 ms (median across runs). No other difference in performance is statistically significant.",
+    "2.4 compared with 2.3: 12 pairs of runs in 1 combination. Worse: longest outage 4,010 ms instead of 1,200 ms (median across runs). No other difference in performance is statistically significant.",
   );
 });
 
@@ -110,7 +110,7 @@ t.test("three runs never show that a build is better or worse", async (t) => {
   t.ok(comparison?.figures.every(({ worth }) => worth === "few"));
   t.equal(
     comparison && comparisonInWords(comparison),
-    "2.4 compared with 2.3: 3 pairs of runs in 1 cell. Violations: store, stale read in 0 of 3 runs of 2.4 and 3 of 3 runs of 2.3 (the difference in rate is not statistically significant). A performance comparison needs at least 9 pairs.",
+    "2.4 compared with 2.3: 3 pairs of runs in 1 combination. Violations: store, stale read in 0 of 3 runs of 2.4 and 3 of 3 runs of 2.3 (the difference in rate is not statistically significant). A performance comparison needs at least 9 pairs.",
     "a violation is named although its rate proves nothing",
   );
 });

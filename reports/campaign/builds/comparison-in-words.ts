@@ -39,7 +39,7 @@ export function comparisonInWords(comparison: BuildComparison): string {
     : "";
   const size = figures.some(({ worth }) => worth === "slight") ? " of 1% or more" : "";
   return [
-    `${next} compared with ${old}: ${plural(pairs, "pair")} of runs in ${plural(cells, "cell")}.`,
+    `${next} compared with ${old}: ${plural(pairs, "pair")} of runs in ${plural(cells, "combination")}.`,
     ...listed("Worse", "worse"),
     ...listed("Better", "better"),
     ...listed("Violations", "chance", " (the difference in rate is not statistically significant)"),

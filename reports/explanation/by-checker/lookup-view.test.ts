@@ -15,9 +15,9 @@ t.test("the summary, the suspect and the timeline show the same value and fault"
   assert(focus && fault);
   t.match(
     sentenceOf(run.result, () => factsOf(run)),
-    `: body.categories was [1] after publish was acknowledged; the suspect is ${fault.name} on db; also found: half-done call (1)`,
+    `: body.categories was [1] after publish was acknowledged; the likely cause is ${fault.name} on db; also found: half-done call (1)`,
   );
-  t.match(focus, { fault: fault.id, suspect: { title: `Suspect: ${fault.name} on db` } });
+  t.match(focus, { fault: fault.id, suspect: { title: `Likely cause: ${fault.name} on db` } });
   const home = homeOf({ ...view, endNs: 100e9, bands: [{ ...fault, from: 20e9, to: 21e9 }] }, 0);
   t.ok(home.from <= Number(focus.at) && home.to >= 20e9, "from the call to a much later fault");
 });

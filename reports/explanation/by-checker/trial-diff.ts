@@ -90,7 +90,7 @@ function captionOf(detail: TrialDetail): string {
   const hasCause = calls.some(({ isCulprit }) => isCulprit) || detail.pattern;
   const sentences = [
     failure && asSentence(failure),
-    accept && "The call got an error, and only a part of it took effect.",
+    accept && "The request got an error, and only a part of it took effect.",
     !field.includes(read.slice(0, readCharsMax)) &&
       `The difference is in ${truncated(read, readCharsMax)}.`,
     nearest &&

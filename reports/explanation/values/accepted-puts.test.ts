@@ -78,7 +78,7 @@ t.test("two puts overlap only if their acknowledged attempts do", async (t) => {
   t.match(explain(slow, close, [copy(1, 1.5, refused), copy(1.94, 2, done)]), {
     class: "duplicate-version",
     text:
-      "n1 accepted two puts that both replace version 7 of k1, in calls that overlapped by 10 ms; " +
+      "n1 accepted two puts that both replace version 7 of k1, in requests that overlapped by 10 ms; " +
       "client 1's put of b was acknowledged at 1.95 s and client 0's put of a at 2.00 s",
   });
 });

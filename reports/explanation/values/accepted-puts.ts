@@ -68,7 +68,7 @@ export function acceptedTwice(
   return {
     class: "duplicate-version",
     text:
-      `${nodeOf(second)} accepted two puts that both ${aim}, in calls that overlapped by ${formatTook(overlap)}; ` +
+      `${nodeOf(second)} accepted two puts that both ${aim}, in requests that overlapped by ${formatTook(overlap)}; ` +
       `${describePut(first, second, " was acknowledged")} and ${describePut(second, first, "")}`,
   };
 }

@@ -24,7 +24,7 @@ export function AffectedCalls(props: Props): VNode | null {
   );
   if (classes.length === 0) return null;
   return (
-    <Section id="affected" title="Affected calls">
+    <Section id="affected" title="Affected operations">
       {classes.map((one) => (
         <CallsOfClass key={one.name} {...one} {...props} />
       ))}
@@ -39,9 +39,9 @@ function CallsOfClass({ check, name, indexes, data }: OfClass & Props): VNode {
   return (
     <details onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        {classNamed(name).title}: {plural(indexes.length, "call")}
+        {classNamed(name).title}: {plural(indexes.length, "operation")}
       </summary>
-      <Table head={[numeric("Sent"), "Call", "Outcome", "Fault"]}>
+      <Table head={[numeric("Sent"), "Operation", "Outcome", "Fault"]}>
         {calls
           .sort((a, b) => a.index - b.index)
           .map((one) => (

@@ -62,7 +62,7 @@ t.test("a lookup leads with its wrong value, and folds its response", { skip }, 
   const { page, troubles } = await browser.openRun(run);
 
   const textOf = (selector: string) => page.locator(selector).textContent();
-  t.match(await textOf(".badge"), "invalid · 537 calls unchecked");
+  t.match(await textOf(".badge"), "invalid · 537 operations unchecked");
   t.equal(await textOf(".observed mark"), "[1]");
   t.match(await textOf(".expected p"), "body.categories[0] === 2");
   t.match(await textOf(".service-errors pre"), "Error: <b>gone</b>");
@@ -70,7 +70,7 @@ t.test("a lookup leads with its wrong value, and folds its response", { skip }, 
     '200 {\n  "title": "<img src=x>",\n  "categories": [1]\n}',
     "201 created",
   ]);
-  await page.getByText("Wrong final state: 1 call").click();
+  await page.getByText("Wrong final state: 1 operation").click();
   t.match(await textOf("#affected td:last-child"), /-\d+$/, "the fault of each call");
   t.same(await findings(page), []);
   t.same(troubles, []);

@@ -72,7 +72,7 @@ function CallTable({ faults }: { readonly faults: readonly Fault[] }): VNode {
   ];
   return (
     <>
-      <DataTable head={["Edge", "Call", ...methods]} rows={rows} />
+      <DataTable head={["Services", "Call", ...methods]} rows={rows} />
       <ul>
         {reasons.map((reason) => (
           <li key={reason}>{prose(reason)}</li>

@@ -155,7 +155,7 @@ function Pairs({
   return (
     <Section
       id="pairs"
-      title="Pairs"
+      title="Pairs of requests"
       note={`${plural(trials, "trial")} and ${plural(controls, "control")}`}
     >
       {all[0] && (
@@ -177,7 +177,7 @@ function Pairs({
         <details class="response" open={search !== ""}>
           <summary>List of pairs: {tallyOf(pairs)}</summary>
           <DataTable
-            head={["Status", "Scenario", numeric("Trials"), numeric("Differing"), "Notes"]}
+            head={["Status", "Race", numeric("Trials"), numeric("Differing"), "Notes"]}
             rows={rows.map((pair) => [
               <Status status={shownStatus(pair)} />,
               [pairInWords(pair), <br />, <code>--only {shellWord(pair.name)}</code>],

@@ -23,7 +23,7 @@ export function Matrix(props: {
   return (
     <Table
       class="pair-matrix"
-      caption={`${legend.join(" · ")} · empty: not paired. A number is that of the finding. A cell covers all scenarios. {step} is the result of that step.`}
+      caption={`${legend.join(" · ")} · empty: not paired. A number is that of the finding. Each entry covers all kinds of race. {step} is the result of that step.`}
       head={[<td key="" />, ...head]}
     >
       {rows.map(([row, cells]) => (

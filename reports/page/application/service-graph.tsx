@@ -3,7 +3,7 @@ import type { ApplicationResult, FaultTally, Place } from "../../application-res
 import type { RunResult } from "../../result.ts";
 import { plural } from "../../wording/describe.ts";
 import { clients, placeName } from "../../wording/node-list.ts";
-import { suspectedPlaces, suspectKind } from "../../wording/suspect.ts";
+import { causeWords, suspectedPlaces, suspectKind } from "../../wording/suspect.ts";
 import { hueOf } from "../shared/fault-color.ts";
 import { Section, Table } from "../shared/table.tsx";
 import { type Cell, layOutGraph } from "./graph-layout.ts";
@@ -15,7 +15,7 @@ const labelWidth = 72;
 const nameCharsMax = 17;
 
 type Part = Place & { readonly faults: FaultTally; readonly isStandIn?: true };
-type StateOf = (part: Part) => string;
+type StateOf = (part: Part) => keyof typeof causeWords | "untested" | "";
 
 /** The call graph of an application, and a table with the same facts. */
 export function Services({ result }: { result: RunResult }): VNode | null {
@@ -32,7 +32,7 @@ export function Services({ result }: { result: RunResult }): VNode | null {
   return (
     <Section id="services" title="Services" note="Arrows point from the caller to the callee.">
       <Graph application={application} stateOf={stateOf} />
-      <Table head={["Edge or service", "Faults that took effect"]}>
+      <Table head={["Calls or service", "Faults that took effect"]}>
         {[...edges, ...services].map((part) => (
           <tr key={placeName(part)} class={stateOf(part)}>
             <th scope="row">
@@ -64,7 +64,7 @@ function Graph({ application, stateOf }: { application: ApplicationResult; state
     <div class="scroll graph" tabIndex={0}>
       <svg
         role="img"
-        aria-label="The call graph. The following table lists its edges and services."
+        aria-label="The call graph. The following table lists its services and the calls between them."
         viewBox={`${-columnWidth / 2} ${-height / 2} ${width} ${height}`}
         style={{ maxWidth: `${width}px`, minWidth: `${width * 0.75}px` }}
       >
@@ -136,7 +136,7 @@ function countOf(faults: FaultTally): number {
 }
 
 function captionOf(part: Part, stateOf: StateOf): string {
-  if (stateOf(part) === "")
-    return part.isStandIn ? "stand-in" : plural(countOf(part.faults), "fault");
-  return stateOf(part) === "untested" ? "not tested" : `◆ ${stateOf(part)}`;
+  const state = stateOf(part);
+  if (state === "") return part.isStandIn ? "stand-in" : plural(countOf(part.faults), "fault");
+  return state === "untested" ? "not tested" : `◆ ${causeWords[state]}`;
 }

@@ -46,7 +46,7 @@ export function FailedCalls({ focus: { suspect, operation } }: { focus: Focus })
           <summary>
             {text} <small>{fault}</small>
           </summary>
-          <pre>{logs.join("\n") || "No log line mentions a unique value of this call."}</pre>
+          <pre>{logs.join("\n") || "No log line mentions a unique value of this operation."}</pre>
           <OperationLink index={index}>Show on the timeline</OperationLink>
         </details>
       ))}

@@ -315,7 +315,7 @@ t.test("the home page says of each campaign whether you must act", { skip }, asy
   const { page, troubles } = await browser.open(server.url, { hash: "#order=took" });
   await page.waitForSelector("#page[data-ready]");
   const [nightly, smoke] = await page.locator("#latest .latest").allTextContents();
-  t.match(nightly, /Action needed: .*1 of 48 runs valid, 47 not run.*7 cells never ran/);
+  t.match(nightly, /Action needed: .*1 of 48 runs valid, 47 not run.*7 combinations never ran/);
   t.match(smoke, "No new findings in 4 runs. No action needed.");
   t.equal(await page.locator(".night-strip a").count(), 3);
   const rows = page.locator("#campaigns tbody tr");

@@ -69,7 +69,7 @@ function CellHistory({ nights }: { nights: readonly CampaignSummary[] }): VNode 
   const days = nights.map(({ startedAt }) => numeric(formatDay(startedAt).slice(5, 10)));
   return (
     <details>
-      <summary>History of each cell</summary>
+      <summary>History of each combination</summary>
       <Table class="history" head={["Workload", "Schedule", "System", ...days]}>
         {[...cellsOverCampaigns(nights).values()].map(({ name, key }) => (
           <tr key={key}>
@@ -96,7 +96,7 @@ function CellHistory({ nights }: { nights: readonly CampaignSummary[] }): VNode 
         ))}
       </Table>
       <p class="hint">
-        Each entry shows the cell's worst outcome, and how many of its runs had that outcome.
+        Each entry shows the combination's worst outcome, and how many of its runs had that outcome.
       </p>
     </details>
   );

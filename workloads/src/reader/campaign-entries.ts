@@ -75,5 +75,5 @@ export function* checkExclusions(
     }
   }
   if (all.every((cell) => isExcluded(raw, cell)) && exclude.length > 0)
-    yield problemAt(["exclude"], "no cell is left");
+    yield problemAt(["exclude"], "no combination is left");
 }

@@ -38,7 +38,7 @@ t.test("only a fault on the leader in a sequential schedule waits for a failover
   t.match(messages({ sequential }, { until: "failover" }), [/^until: only a fault on the leader/]);
   t.match(messages({ sequential }, { every: "5s" }), [/^every: a sequential schedule/]);
   t.match(messages({ sequential, overlap: true }, {}), [
-    /^overlap: with sequential, needs episodes/,
+    /^overlap: with `sequential`, needs `episodes`/,
   ]);
 });
 

@@ -5,7 +5,7 @@ import { type Diagnostic, type Path, problemAt } from "../yaml/diagnostic.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { sequenceKeys } from "./nemesis-schema.ts";
 
-const needsEpisode = "needs optional: true, and episodes in the schedule";
+const needsEpisode = "needs `optional: true`, and `episodes` in the schedule";
 
 function* refuseInScript(owner: Mapping, path: Path, key: string, why: string) {
   for (const [at, step] of listIn(owner["script"]).entries())
@@ -19,7 +19,7 @@ export function* checkSequential(written: Mapping): Generator<Diagnostic> {
   // Episodes are the short sequences of faults in a search. In a dense schedule, they overlap without waiting for a recovery.
   const isDense = isSequential && written["overlap"] === true;
   if (isDense && !written["episodes"])
-    yield problemAt(["overlap"], "with sequential, needs episodes");
+    yield problemAt(["overlap"], "with `sequential`, needs `episodes`");
   for (const key of isSequential ? ["swarm", "script"] : []) {
     if ((written[key] ?? false) === false) continue;
     yield problemAt([key], "cannot be combined with sequential");
@@ -54,7 +54,7 @@ export function* checkSequential(written: Mapping): Generator<Diagnostic> {
     if ("load" in fault && !isEpisode) yield wrong("load", needsEpisode);
     if (!isEpisode) yield* refuseInScript(fault, ["faults", at], "load", needsEpisode);
     if (isEpisode && fault["situation"] === undefined)
-      yield wrong("optional", "an episode needs a name in situation");
+      yield wrong("optional", "a fault sequence needs a name in `situation`");
     if (fault["until"] === "end" && at < faults.length - 1)
       yield wrong("until", "end needs the last entry");
     else if (

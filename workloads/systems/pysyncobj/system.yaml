@@ -1,5 +1,5 @@
 # PySyncObj, the Raft library of Patroni's built-in store, with a journal and a dump file: https://github.com/bakwc/PySyncObj
-# The promise under test is Raft's: replicated calls are linearizable. Reads are replicated calls too.
+# The promise under test is Raft's: replicated operations are linearizable. Reads are replicated too.
 system: pysyncobj
 summary: Lists that PySyncObj replicates with Raft
 image: { packages: [python3-pysyncobj], suite: trixie }

@@ -18,7 +18,7 @@ command: |
   PATH=/usr/lib/rabbitmq/bin:$PATH
   RABBITMQ_LOGS=- exec rabbitmq-server
 setup: rabbitmqctl await_online_nodes ${nodes.length}
-timeouts: { start: 5m, setup: 5m, restart: 5m, recovery: 5m } # A node needs minutes to boot on a busy machine.
+timeouts: { start: 5m, setup: 5m, restart: 5m, recovery: 5m } # A node needs minutes to start on a busy machine.
 # The data directory, which power loss and disk faults affect.
 data: /var/lib/rabbitmq/mnesia
 # The faults of the default run. A quorum queue syncs a message before it confirms it, so `power-loss` is included.

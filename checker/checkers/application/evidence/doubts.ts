@@ -140,7 +140,7 @@ export const doubts: readonly Doubt[] = [
       object.calls.some((call) => ruleOf(call, object)?.control?.isAbsent),
     assume: (object) => ({ ...object, lookup: { ...object.lookup, isAbsent: true } }),
     consequence: "skip",
-    advice: () => "no lookup for a call that was never made met `eventually.absent`",
+    advice: () => "`eventually.absent` was never true for an operation that never ran",
   },
   {
     ...unproven,
@@ -164,7 +164,7 @@ export const doubts: readonly Doubt[] = [
     concerns: ({ lookup, calls }) => lookup.error !== undefined && calls,
     assume: unrelated,
     consequence: "unknown",
-    advice: ({ lookup }) => `the lookup ${lookup.request} failed: ${lookup.error}`,
+    advice: ({ lookup }) => `the \`eventually\` request ${lookup.request} failed: ${lookup.error}`,
   },
   {
     code: "looked-up-without-a-session",
@@ -262,7 +262,7 @@ export const doubts: readonly Doubt[] = [
     assume: (object, writes) => holding({ ...object, calls: [...object.calls, ...writes] }, writes),
     consequence: "unknown",
     advice: ({ lookup, f }) =>
-      `${quote(lookup)}, but ${f} may have changed that object. Add \`eventually\` to ${f}, or \`eventually: false\` if no lookup sees its effect`,
+      `${quote(lookup)}, but ${f} may have changed that object. Add \`eventually\` to ${f}, or \`eventually: false\` if no request can show its effect`,
   },
   {
     code: "with-a-broken-result",
@@ -271,7 +271,7 @@ export const doubts: readonly Doubt[] = [
     assume: holding,
     consequence: "unknown",
     advice: ({ lookup, f }) =>
-      `the lookup of ${f} was not sent, because \`${lookup.lacks}\` has no value. Check the \`value\` expression that gives it`,
+      `the \`eventually\` request of ${f} was not sent, because \`${lookup.lacks}\` has no value. Check the \`value\` expression that gives it`,
   },
   {
     code: "with-a-broken-expectation",
@@ -326,7 +326,7 @@ export const doubts: readonly Doubt[] = [
     concerns: ({ calls }, { reused }) => calls.filter((call) => reused.has(indexOf(call))),
     consequence: "unknown",
     advice: ({ call, reused }) =>
-      `${reused.get(indexOf(call))}. If each call must create a new object, the system reused an id and lost the earlier object. Otherwise, identify the object by its arguments instead of \`result\``,
+      `${reused.get(indexOf(call))}. If each operation must create a new object, the system reused an id and lost the earlier object. Otherwise, identify the object by its arguments instead of \`result\``,
   },
   {
     code: "without-a-part",
@@ -335,7 +335,7 @@ export const doubts: readonly Doubt[] = [
     isRefuted: (call, { lookup }) => isIn(lookup.holds, call) || lookup.isSessionLost,
     consequence: "unknown",
     advice: ({ f }) =>
-      `the objects keep some earlier ${f} calls, but not all. Add \`part\` to its \`eventually\`: the item that a call adds, such as "\${value.item}", or a fixed name if only the last call must remain`,
+      `the objects keep some earlier ${f} operations, but not all. Add \`part\` to its \`eventually\`: the item that an operation adds, such as "\${value.item}", or a fixed name if only the last operation must remain`,
   },
   {
     ...unproven,
@@ -349,7 +349,7 @@ export const doubts: readonly Doubt[] = [
     concerns: ({ lookup, calls }) => lookup.found && lookup.isAbsent && calls.length === 1 && calls,
     consequence: "skip",
     advice: ({ f }) =>
-      `\`find\` lists the object of a ${f}, but its lookup finds none, so it may be half done. If such items are normal, exclude them with \`find.where\``,
+      `\`find\` lists the object of a ${f}, but its \`eventually\` request finds none, so it may be half done. If such items are normal, exclude them with \`find.where\``,
   },
   {
     code: "assumed-to-be-shared",
@@ -364,7 +364,7 @@ export const doubts: readonly Doubt[] = [
     concerns: hiddenByParts,
     consequence: "skip",
     advice: ({ f }) =>
-      `the run cannot tell whether ${f} had its whole effect: other calls changed parts of its object, and the response does not show their order. Give it a \`part\`, or test its fields in their \`expect\``,
+      `the run cannot tell whether ${f} had its whole effect: other operations changed parts of its object, and the response does not show their order. Give it a \`part\`, or test its fields in their \`expect\``,
   },
   {
     ...withoutResult,

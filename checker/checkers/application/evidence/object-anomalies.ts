@@ -52,7 +52,7 @@ function duplicateIn({ lookup: { duplicateOf, request } }: LookedUp): Damage {
   return {
     name: "duplicate-call",
     fact: `a second object had its value, at ${request}`,
-    expected: "one object, because the call was sent once",
+    expected: "one object, because the request was sent once",
     notes: [
       `The other object is at ${duplicateOf}`,
       "If other objects rightly have this value, exclude them with `find.where`",
@@ -65,7 +65,7 @@ function damageTo(call: RecordedCall, object: LookedUp, { advice }: Context): Da
   const { f, index, callId } = call.invocation;
   if (rejected.includes(call)) {
     const notes = [
-      "If the system keeps a record of rejected calls, make `absent` true for it",
+      "If the system keeps a record of rejected requests, make `absent` true for it",
       advice,
     ];
     return {
@@ -105,10 +105,10 @@ function damageTo(call: RecordedCall, object: LookedUp, { advice }: Context): Da
     mismatch,
     notes: [
       lookup.duplicateOf && `This object is a duplicate of the one at ${lookup.duplicateOf}`,
-      stale && `The response fits the earlier call ${describe(stale)}`,
+      stale && `The response fits the earlier operation ${describe(stale)}`,
       !isLost && lookup.problems?.[f] && `The expression ${lookup.problems[f]}`,
       copies > 1 &&
-        `The clients sent this call ${copies} times, because ${f} has \`idempotent: true\``,
+        `The clients sent this request ${copies} times, because ${f} has \`idempotent: true\``,
       stale && adviceIfIgnored(object, call),
       advice,
     ],
@@ -176,9 +176,9 @@ function anomalyOf(
     },
     story: storyOf(
       journey
-        ? `The journey ${journey.name}, and the last calls of the object`
-        : "The last calls of the object",
-      [...events, { time, who: "lookup", text: seen, mark: "wrong" }],
+        ? `The journey ${journey.name}, and the last operations on the object`
+        : "The last operations on the object",
+      [...events, { time, who: "final read", text: seen, mark: "wrong" }],
     ),
   };
 }

@@ -153,7 +153,7 @@ function findRepeats(
       if (earlier === undefined || passOf(earlier) === passOf(later)) return [];
       const both = journey
         ? `the ${rules[f]?.createdBy ?? f} steps of two ${journey.name} journeys`
-        : `two ${f} calls`;
+        : `two ${f} operations`;
       const text = `${both} both lead to ${lookup.request}`;
       return {
         f,

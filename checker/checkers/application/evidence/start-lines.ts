@@ -48,7 +48,7 @@ export function statusOfStart(name: string, boots: readonly StartLine[]): StartS
   if (controls.length > 0 && controls.every(({ problem }) => problem === undefined))
     return { status: "broken" };
   if (failed[0]) {
-    const share = `${failed.length} of ${plural(own.length, "boot")}`;
+    const share = `${failed.length} of ${plural(own.length, "fresh start")}`;
     return {
       status: "undecided",
       reason: `${share} failed, but the kill may not be the cause: ${failed[0].problem}`,

@@ -163,5 +163,5 @@ function storyAt(operations: Operations, wrong: number, related: readonly number
         { text: describeRow(operations, row), ...(row === wrong && { mark: "wrong" as const }) },
       ],
     }));
-  return { title: "The operations in call order", columns: ["operation"], rows };
+  return { title: "The operations in the order of their invocation", columns: ["operation"], rows };
 }

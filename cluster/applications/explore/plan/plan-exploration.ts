@@ -97,13 +97,13 @@ export function checkExploration(
   const ends = trials?.edge?.split(":");
   if (ends && (ends.length !== 2 || !ends.every((end) => services.includes(end))))
     throw refuse(
-      `expected an edge CALLER:CALLEE between two services (${firstFew(services)}), got ${trials?.edge}`,
+      `expected two services as CALLER:CALLEE (${firstFew(services)}), got ${trials?.edge}`,
     );
   const names = pairsIn(system).map((pair) => pair.name);
   for (const wanted of others?.only ?? [])
     if (pairsIn(system, [wanted]).length === 0)
       throw new UnknownTrialError(
-        `cannot explore ${system.name}: expected a write or a pair (${firstFew(names)}), got ${wanted}${didYouMean(wanted, names)}`,
+        `cannot explore ${system.name}: expected a write or a pair of writes (${firstFew(names)}), got ${wanted}${didYouMean(wanted, names)}`,
         wanted,
       );
   const isPossible = ({ kind }: PlannedPair) =>

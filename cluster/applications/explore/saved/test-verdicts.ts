@@ -83,7 +83,7 @@ function whyAbsent(only: string, { leftOut = [] }: ExplorationStats): string {
   const reason = leftOut.find((clause) => clause.split(" ").includes(f ?? ""));
   const isFault = pairNameOf(only).includes("@");
   const otherwise = isFault
-    ? "no call on its edge can be failed"
-    : "its scenario no longer applies";
+    ? "no call between its two services can be failed"
+    : "its kind of race no longer applies";
   return reason ?? otherwise;
 }

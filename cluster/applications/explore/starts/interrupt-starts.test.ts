@@ -61,7 +61,7 @@ t.test("only a failure that recurs around a good control is a finding", async (t
     for (const script of scripts) t.equal((await explored(script)).verdict, verdict, script);
   t.match(await explored(".x.x"), {
     tried: ["control", create, "control", create, insert],
-    summary: /killed after CREATE \(2 of 2 boots\).*the table exists/,
+    summary: /killed after CREATE \(2 of 2 fresh starts\).*the table exists/,
   });
 });
 

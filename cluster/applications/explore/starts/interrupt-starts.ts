@@ -52,7 +52,7 @@ export async function interruptStarts(options: StartOptions): Promise<void> {
     // A failure gets one chance to recur even after the budget, because it would otherwise leave the run undecided.
     for (let count = 0; count < (hasTime() ? repeatsMax : 1); count++) {
       if (statusOfStart(write.name, boots).status !== "undecided") break;
-      onProgress(`${write.name}: the boot failed, so a control and another trial follow`);
+      onProgress(`${write.name}: the start failed, so a control and another trial follow`);
       if (!((await boot()) && (await boot(write)))) return;
     }
   }

@@ -47,7 +47,8 @@ t.test(
   async (t) => {
     const run = await application(t, "not-idempotent");
     const found = await run("all", ...explore, "--only", "start:migrate");
-    const summary = /^1 of 2 .* killed after POST \/table \(2 of 2 boots\).*the table exists/;
+    const summary =
+      /^1 of 2 .* killed after POST \/table \(2 of 2 fresh starts\).*the table exists/;
     t.match(found, { verdict: "invalid", environment: { length: 0 }, checks: [{ summary }] });
     const [, only = ""] = /--only '(.*)'/.exec(found.repeat) ?? [];
     t.match((await run("one", ...explore, "--only", only)).checks, [

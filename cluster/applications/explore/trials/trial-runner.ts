@@ -387,7 +387,7 @@ export class TrialRunner {
     if (!this.isDamaged || this.hasEnded()) return;
     this.options.onProgress("booting again with empty data");
     const problem = yield* this.options.bootAgain();
-    if (problem !== undefined) this.problem = `the application did not boot again: ${problem}`;
+    if (problem !== undefined) this.problem = `the application did not start again: ${problem}`;
     this.#snapshots.retryAll();
     this.isDamaged = false;
   }

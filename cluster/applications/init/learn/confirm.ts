@@ -75,13 +75,13 @@ export async function confirm(
   if (before && holds(write, given, before) !== false)
     return "the check does not fail without the write";
   const response = await sendWrite(client, write, given);
-  if (!response.isOk) return `a second call got ${response.summary}`;
+  if (!response.isOk) return `a second request got ${response.summary}`;
   const values = withSources(write, given, response);
   const after = await client.send(write.lookup, values);
-  if (holds(write, values, after) !== true) return "the check fails for a second call";
+  if (holds(write, values, after) !== true) return "the check fails for a second request";
   // A list that grows with the load may be paged or capped.
   if (write.by !== "state" && holds(write, first, after))
-    return "only a list that all calls share shows it";
+    return "only a list that all requests share shows it";
   // An id that two calls share belongs to neither, so later steps must not write to it.
   const differs = (id: string) => evaluate(id, first) !== evaluate(id, values);
   const places = new Map([...write.places].filter(([, ids]) => ids.some(differs)));
@@ -129,7 +129,7 @@ export async function confirmTogether(
   // Twice, so that each write has the chance to undo each other one.
   for (const write of [...writes, ...writes]) {
     const { values, failure } = await runSteps(client, [...write.needs, write]);
-    if (failure) failed.set(write, `a later call got ${failure.summary}`);
+    if (failure) failed.set(write, `a later request got ${failure.summary}`);
     else passes.push([write, values, true]);
   }
   for (const [write, values, wasSent] of passes) {

@@ -112,7 +112,7 @@ export function formatBugReport(facts: BugFacts): string {
 function expectedResult({ focuses: [focus] }: ViewModel): string {
   if (focus?.diff?.rows.length === 0) return "The application works afterwards.";
   if (focus?.diff)
-    return "The calls leave a state that they also leave one at a time and without a fault. A name in ‹angle quotes› stands for a value that differs between trials.";
+    return "The requests leave a state that they also leave one at a time and without a fault. A name in ‹angle quotes› stands for a value that differs between trials.";
   return checkers[focus?.checker ?? ""]?.linearizes
     ? "The operations are linearizable: each takes effect at one instant between its request and its response."
     : `No anomaly in the ${focus?.checker ?? "configured"} check of the workload below.`;

@@ -55,7 +55,7 @@ function trialSteps({ checks }: RunFiles["result"]): string[] {
     ];
   const read = found.differences[0]?.read;
   const pair = explorationIn(checks)?.pairs.find(({ name }) => name === found.pairs[0]);
-  const how = pair?.kind === "retry" ? "as a call and its retry" : "at once";
+  const how = pair?.kind === "retry" ? "as a request and its retry" : "at once";
   return [
     `Send the requests of trial ${found.trial}, which are listed below.`,
     ...(found.fault

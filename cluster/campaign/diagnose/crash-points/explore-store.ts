@@ -138,7 +138,7 @@ async function narrow<Run extends Ran>(
       const [point, other] = points;
       if (point === undefined) continue;
       onNote(
-        `a run failed; trying ${other ? plural(points.length, "suspect") : nameOf(point)} again`,
+        `a run failed; trying ${other ? plural(points.length, "crash point") : nameOf(point)} again`,
       );
       const failed = await run("confirm", crashSchedule(points, traceMs, budgetMs));
       if (failed.result.verdict !== "invalid") continue;

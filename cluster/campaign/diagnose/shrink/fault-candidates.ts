@@ -82,7 +82,7 @@ function episodesAlone({ workload }: FailingRun, suspects: readonly Injection[])
   const opening = entriesIn(workload).filter(({ optional, until }) => !optional && until !== "end");
   return [...closest].slice(0, episodes.length > 1 ? 2 : 0).map((episode) => ({
     workload: withRelaxedChecks(withEntries(workload, [...opening, episode])),
-    change: `only the episode ${episode["situation"]}`,
+    change: `only the fault sequence ${episode["situation"]}`,
     faults: suspects.filter(({ situation }) => situation === episode["situation"] || !situation)
       .length,
   }));

@@ -29,7 +29,7 @@ t.test("an invalid history shows the reason, then each operation of the core", a
     /^$/,
     /^ {2}Stale read on k /,
     /^ {4}read .* null, but "a" /,
-    /^ {4}Minimal core: 2 operations .* at any time after it is invoked, or never\.$/,
+    /^ {4}Operations that show the anomaly \(a minimal set\): 2 operations .* at any time after it is invoked, or never\.$/,
     "    op 0, from position 0 to 1",
     /^ {6}observed .* 0: write "a" -> ok$/,
     /^ {6}expected .*null/,

@@ -81,7 +81,7 @@ function anomalyLines(anomaly: Anomaly, isExplained: boolean, placeOf: PlaceOf):
       ...why,
     ];
   }
-  const title = isMinimal === true ? "Minimal core" : "Core (possibly not minimal)";
+  const title = `Operations that show the anomaly (${isMinimal === true ? "a minimal set" : "possibly not minimal"})`;
   const until = areOthersTimely === true ? "before it returns" : "at any time after it is invoked";
   return [
     ...why,

@@ -36,7 +36,7 @@ const options: readonly (readonly [flag: string, help: string, byDefault?: strin
   ["--log-stderr", "print the nodes' standard error after the run"],
   ["--log-net-send", "print the sent messages after the run"],
   ["--log-net-recv", "print the received messages after the run"],
-  ["--strict", "also fail for findings that Maelstrom accepts"],
+  ["--strict", "also fail for anomalies that Maelstrom accepts"],
   ["--real-time", "use real processes, even for JavaScript and Go"],
   ["--seed <number>", "the seed for all random choices (default: random)"],
   ["--seeds <A..B>", "run this range of seeds, and list those that fail"],

@@ -8,7 +8,8 @@ export async function appendFiles(folder: string, runDir: string, boot: number):
       const [from, to] = [join(folder, name), join(runDir, name)];
       if (!(await stat(from)).isFile()) continue;
       await mkdir(dirname(to), { recursive: true });
-      if (name.endsWith(".log")) await appendFile(to, `[whitewater] Boot ${boot} begins here.\n`);
+      if (name.endsWith(".log"))
+        await appendFile(to, `[whitewater] Start ${boot} of the system begins here.\n`);
       await appendFile(to, await readFile(from));
     }
     await rm(folder, { recursive: true });

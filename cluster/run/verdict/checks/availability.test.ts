@@ -105,7 +105,10 @@ const linesOf = (result: object) =>
 t.test("a shard that serves no writes for longer than the limit does not pass", async (t) => {
   const result = run(unwritable(35_000), { duration: "45s", check: [{ checker: "recovery" }] });
 
-  t.match(result, { verdict: "vacuous", vacuous: [/no writes in shard b .* owed for 2\d\.\d s/] });
+  t.match(result, {
+    verdict: "vacuous",
+    vacuous: [/no writes in shard b .* had to be available for 2\d\.\d s/],
+  });
   t.match(linesOf(result), {
     Outage: /^no writes in shard b for 2\d\.\d s \(from 15\.\d s, while no fault was active\)/,
   });

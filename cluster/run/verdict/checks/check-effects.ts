@@ -15,7 +15,7 @@ const examplesMax = 10;
 const ifReused =
   ". Either that is a bug which needs no fault, or the suite uses the value again. The route's `value` must be new in each round";
 const ifIntended =
-  ". Several calls declare one value. If each should have its own effect, use a value that is unique to each call";
+  ". Several operations declare one value. If each should have its own effect, use a value that is unique to each operation";
 
 /** One result for each checked route. `stage` says which wait for background work decides: that of the warm-up, or the last. */
 export function checkEffects(ops: readonly Op[], stage: DrainLine["stage"]): CheckerResult[] {
@@ -74,7 +74,7 @@ function anomaliesIn(record: EffectsRecord, { outcome, limitMs }: DrainLine): An
         reason: `${observed}${why}`,
       };
     });
-  const waited = `, although its call was acknowledged and \`timeouts.drain\` (${durationText(limitMs)}) has passed`;
+  const waited = `, although its operation was acknowledged and \`timeouts.drain\` (${durationText(limitMs)}) has passed`;
   const isFinal = outcome !== "progressing" && problem === undefined && !record.acceptsLostSession;
   return [
     record.isAtMostOnce
@@ -106,13 +106,13 @@ function withoutAnomaly(
     return unknown(`${standIn}: ${problem}. Check \`standIns\` and \`effects\``);
   if (acceptsLostSession)
     return unknown(
-      `${standIn} lacked ${plural(missing.total, "effect")}, but the run cannot tell whether the system acknowledged those calls without a session, and ignored them. Describe the response to a lost session in \`users.loggedOut\``,
+      `${standIn} lacked ${plural(missing.total, "effect")}, but the run cannot tell whether the system acknowledged those operations without a session, and ignored them. Describe the response to a lost session in \`users.loggedOut\``,
     );
   if (missing.total > 0)
     return unknown(`${standIn} still lacked ${plural(missing.total, "effect")}, but ${excuse}`);
   if (shared !== undefined && !isAtMostOnce)
     return unknown(
-      `several calls declare the value ${shared}, so the effect of one can hide the loss of another. Use a value that is unique to each call`,
+      `several operations declare the value ${shared}, so the effect of one can hide the loss of another. Use a value that is unique to each operation`,
     );
   const [twice] = repeated.examples;
   if (twice)
@@ -127,14 +127,14 @@ function withoutAnomaly(
   if (isDeclared && owed === 0)
     return {
       verdict: "vacuous",
-      summary: `no acknowledged call declared a value for ${name}. Check \`effects\``,
+      summary: `no acknowledged operation declared a value for ${name}. Check \`effects\``,
     };
   const held = [
     isAtMostOnce ? "never twice" : "no forbidden repeat",
     owed > 0
-      ? `the calls declared ${formatCount(owed)}, and none is missing`
-      : "no call declares it, so losses are not checked",
-    ...(shared === undefined ? [] : ["calls with the same value share one effect"]),
+      ? `the operations declared ${formatCount(owed)}, and none is missing`
+      : "no operation declares it, so losses are not checked",
+    ...(shared === undefined ? [] : ["operations with the same value share one effect"]),
   ];
   return {
     verdict: "valid",

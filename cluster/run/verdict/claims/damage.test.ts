@@ -81,7 +81,7 @@ t.test("a boot that flipped no bit is no pass", async (t) => {
 });
 
 t.test("other runs say that they damaged nothing", async (t) => {
-  const excluded = { need: "excluded", reason: /some boots of a search/ };
+  const excluded = { need: "excluded", reason: /some runs of a search/ };
   const capabilities = new Set<Capability>(["kill", "cut"]);
   const withoutDisks = runVirtualSystem({ driver: () => ({ capabilities }) }, file, search);
 

@@ -12,7 +12,7 @@ export const damageClaims: Family = {
   list({ workload: { nemesis }, survivesCorruption, whyNoDamage }): Entry[] {
     if (!survivesCorruption) return [];
     const isPlanned = entriesOf(nemesis).some(({ given }) => given["kind"] === "rot");
-    const source = whyNoDamage ?? "only some boots of a search damage files";
+    const source = whyNoDamage ?? "only some runs of a search damage files";
     if (!isPlanned) return [{ ...whole, need: "excluded", source }];
     return [
       { ...whole, need: requiredIf(nemesis.episodes !== undefined), settle: ofFlip },

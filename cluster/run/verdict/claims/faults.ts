@@ -69,7 +69,7 @@ export const faultClaims: Family = {
 
 /** A system may reject some of an operator's commands. If it rejects this many, and accepts none in a campaign, the command is probably wrong. */
 const attemptsMin = 3;
-const neverBegun = "no episode had the time or a target for it";
+const neverBegun = "no fault sequence had the time or a target for it";
 
 /** An episode without a target leaves no record, so the operator's actions are listed in advance. */
 function maintenanceIn(nemesis: NemesisSpec): Entry[] {

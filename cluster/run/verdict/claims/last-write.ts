@@ -33,7 +33,8 @@ export function whyNoLastWrite(plan: RunTerms & Pick<ClaimPlan, "workload">): st
   if (models[modelOf(workload) as ModelName]?.blocksKeys)
     return "in this model, a client that was interrupted keeps its lock";
   if (entriesOf(workload.nemesis).length === 0) return "the schedule has no faults";
-  if (owesServiceAtEnd === false) return "this run owes no service after its faults";
+  if (owesServiceAtEnd === false)
+    return "this run does not require the system to be available after its faults";
   return writesObjects(workload, customOperations)
     ? null
     : "no write has a key or a `from` argument";

@@ -25,7 +25,7 @@ export function lockedOut({ timeline }: ClaimRun): Gap[] {
   if (failures[0] === undefined) return [];
   const error = printable(truncated(failures.at(-1)?.error ?? "", errorCharsMax));
   const text =
-    `no call of user ${user} was served after ${formatMoment(failures[0].time)}, although other users were. The last error was "${error}". ` +
+    `no request of user ${user} was served after ${formatMoment(failures[0].time)}, although other users were. The last error was "${error}". ` +
     "If that means a lost session, describe it in `users.loggedOut`. Otherwise a fault may have damaged the account";
   return [{ code: "locked-out", text }];
 }

@@ -26,7 +26,7 @@ function reasons(isRejected: (second: number) => boolean, rules = {}, together =
 t.test("an operation that is no longer accepted does not pass", async (t) => {
   t.match(
     reasons((at) => at >= 285),
-    /^the system rejected all 15 pay calls.*busy/,
+    /^the system rejected all 15 pay requests.*busy/,
   );
   t.match(
     reasons((at) => at > 200 && at % 2 === 1),

@@ -31,7 +31,7 @@ export function onlyRejected(served: readonly Op[], run: ClaimRun): Gap[] {
   if (rejections.length < rejectionsMin) return [];
   const { f, node, time, error = "" } = rejections[0] as Op;
   const text =
-    `${stuck === all ? "the system" : node} rejected all ${rejections.length} ${f} calls since ${formatMoment(time)} (${printable(error)}). ` +
+    `${stuck === all ? "the system" : node} rejected all ${rejections.length} ${f} requests since ${formatMoment(time)} (${printable(error)}). ` +
     "If the test used something up, start with more of it. Otherwise the application is stuck, for example on a lock that it never released";
   return [{ code: `only-rejected:${f}`, text, isFirst: true }];
 }

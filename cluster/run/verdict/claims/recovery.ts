@@ -157,7 +157,9 @@ function withinLimit(served: number, outages: readonly LongestOutage[], run: Cla
     }),
   );
   const limitNs = checkOption(run.workload, "recovery", "withinMs") * 1e6;
-  const excuse = longest.some(({ ns }) => ns > limitNs) ? " (service was not owed throughout)" : "";
+  const excuse = longest.some(({ ns }) => ns > limitNs)
+    ? " (the system did not have to be available for all of that time)"
+    : "";
   const lengths = longest.map(({ ns, what }) => `${formatMoment(ns, 1)} for ${what}`);
   const shown =
     lengths.length === 0 ? "no outage" : `longest outage: ${lengths.join(", ")}${excuse}`;

@@ -88,7 +88,7 @@ t.test("mistakes in an entry's script are refused with their line", async (t) =>
     [{ script: [{ fault: "kill", nodes: [["primary", "follower"]] }] }, /got "primary"/],
     [{ until: undefined, script: [{ fault: "kill", nodes: [["new-leader"]] }] }, /only after/],
     [{ script: [{ until: "ready", fault: "kill", nodes: "event-node" }] }, /waits for a log line/],
-    [{ load: "reads" }, /load: needs optional: true, and episodes/],
+    [{ load: "reads" }, /load: needs `optional: true`, and `episodes`/],
     [{ script: [{ fault: "kill", nodes: { peers: "n9" } }] }, /expected one of leader/],
     [{ script: [{ fault: "kill", nodes: { callers: "db" } }] }, /a service of an application/],
     [{ from: "n2" }, /from: needs nodes and shape: isolate/],

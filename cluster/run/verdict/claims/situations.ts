@@ -48,7 +48,7 @@ export const situationClaims: Family = {
 /** A search cannot know which of its episodes will find their targets, so they form one claim. */
 const episodes: Entry = {
   id: "situation/episodes",
-  text: "episodes of faults",
+  text: "fault sequences",
   need: "required",
   source: "`episodes`",
   settle(run) {
@@ -60,14 +60,14 @@ const episodes: Entry = {
       ? "each would take more nodes than `needs` allows. Declare `needs` for all roles and shards, or set `restartAll: true`"
       : "none found its targets";
     const excluded = run.records.find((record) => record.excluded)?.excluded;
-    const text = `no episode began, because ${hasRecovered ? (excluded ?? whyNone) : "the load ended first"}`;
+    const text = `no fault sequence began, because ${hasRecovered ? (excluded ?? whyNone) : "the load ended first"}`;
     return {
       witnesses,
-      shown: `${witnesses} of ${plural(begun.length, "episode")} took full effect during writes`,
+      shown: `${witnesses} of ${plural(begun.length, "fault sequence")} took full effect during writes`,
       lacking:
         begun.length === 0
           ? text
-          : "no episode took full effect during writes. See the evidence of the faults in the report",
+          : "no fault sequence took full effect during writes. See the evidence of the faults in the report",
       gaps: begun.length === 0 && hasRecovered ? [{ code: "no-episode", text, isFirst: true }] : [],
     };
   },

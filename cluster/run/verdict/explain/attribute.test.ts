@@ -44,24 +44,24 @@ function attribute(anomaly: Anomaly | Anomaly[], run = plain, logs: CheckedLog[]
 }
 
 t.test("the suspect has the faults that coincide best with all failed calls", async (t) => {
-  const quiet = "no fault was active during most of the affected calls";
+  const quiet = "no fault was active during most of the affected operations";
   const cases: [string, number[], string][] = [
-    ["during a fault", [55], "the weak suspect is api → db"],
-    ["queued work meets the next fault", [62], "the weak suspect is worker → queue"],
-    ["the first call does not decide", [52, 64, 129], "the weak suspect is worker → queue"],
-    ["a broken connection outlasts its fault", [111], "the weak suspect is db"],
-    ["everything fails from some moment on", [20, ...range(104, 300)], "the suspect is db"],
+    ["during a fault", [55], "a possible cause is api → db"],
+    ["queued work meets the next fault", [62], "a possible cause is worker → queue"],
+    ["the first call does not decide", [52, 64, 129], "a possible cause is worker → queue"],
+    ["a broken connection outlasts its fault", [111], "a possible cause is db"],
+    ["everything fails from some moment on", [20, ...range(104, 300)], "the likely cause is db"],
     [
       "one of two replicas fails from then on",
       range(52, 150).map((n) => 2 * n),
-      "the suspect is db",
+      "the likely cause is db",
     ],
     ["everything fails from the start", range(1, 300), "no fault was active"],
     ["a fault without traffic", [255], quiet],
     ["one distant fault", [82, 280], quiet],
-    ["several calls agree", [52, 53, 54, 105], "the suspect is api → db"],
-    ["a minority", [10, 20, 52, 53, 54, 134, 135], "the weak suspect is api → db"],
-    ["a service and an edge to it", [52, 53, 54, 104, 105, 134, 135], "the suspect is db"],
+    ["several calls agree", [52, 53, 54, 105], "the likely cause is api → db"],
+    ["a minority", [10, 20, 52, 53, 54, 134, 135], "a possible cause is api → db"],
+    ["a service and an edge to it", [52, 53, 54, 104, 105, 134, 135], "the likely cause is db"],
     ["mostly without faults", [10, 55, 280], quiet],
   ];
   for (const [title, numbers, expected] of cases) {
@@ -71,7 +71,7 @@ t.test("the suspect has the faults that coincide best with all failed calls", as
   }
   t.equal(
     suspectView(attribute(plain.failed([10, 52, 64, 129])), []).reason,
-    "2 of 4 affected calls ran, or had background work, during or close to kill-caller-2, lose-responses-4 (others: 1 near api → db, " +
+    "2 of 4 affected operations ran, or had background work, during or close to kill-caller-2, lose-responses-4 (others: 1 near api → db, " +
       "1 while no fault was active). Timing alone does not prove the cause.",
   );
 });
@@ -224,28 +224,31 @@ t.test("replicas count together, and so do the callers of one service", async (t
 
   t.equal(
     viewOf(["w1 pay", "w2 pay", "api db"], [4, 4, 5]),
-    "Suspect: w1 and w2 → pay. 8 of 13 affected calls(others: 5 near api → db)",
+    "Likely cause: w1 and w2 → pay. 8 of 13 affected operations(others: 5 near api → db)",
   );
   t.match(
     viewOf(["api db-1", "api db-2", "api queue"], [4, 4, 5]),
-    "Suspect: api → db-1 and db-2.",
+    "Likely cause: api → db-1 and db-2.",
   );
   t.match(
     viewOf(["api db", "worker db", "api queue"], [5, 4, 3]),
-    "Suspect: api and worker → db. 9 of 12",
+    "Likely cause: api and worker → db. 9 of 12",
   );
   t.match(
     viewOf(["api db", "worker db"], [8, 2]),
-    "Suspect: api → db. 8 of 10",
+    "Likely cause: api → db. 8 of 10",
     "one edge suffices",
   );
-  t.match(viewOf(["api db", "api queue", "worker ui"], [5, 4, 3]), "Weak suspect: api → db");
+  t.match(viewOf(["api db", "api queue", "worker ui"], [5, 4, 3]), "Possible cause: api → db");
 });
 
-t.test("the calls of a check's examples are not passed off as all affected calls", async (t) => {
-  const found = attribute({ ...plain.failed([52, 53, 54]), count: 85 });
-  t.match(suspectView(found, []).reason, /^3 of 3 sampled calls /);
-});
+t.test(
+  "the calls of a check's examples are not passed off as all affected operations",
+  async (t) => {
+    const found = attribute({ ...plain.failed([52, 53, 54]), count: 85 });
+    t.match(suspectView(found, []).reason, /^3 of 3 sampled operations /);
+  },
+);
 
 t.test("each invariant is a finding of its own", async (t) => {
   const symptoms = ["a", "b"].map((checker) => ({
@@ -318,8 +321,8 @@ t.test("a call is exposed for as long as background work took in the warm-up", a
     return suspectClause(attribute(run.failed(range(102, 108)), observed));
   };
 
-  t.equal(suspectIf([]), "the suspect is worker");
-  t.equal(suspectIf([0]), "the suspect is api → db", "without background work");
+  t.equal(suspectIf([]), "the likely cause is worker");
+  t.equal(suspectIf([0]), "the likely cause is api → db", "without background work");
 });
 
 t.test("a fault is a weak suspect if the logs show that the calls' work met it", async (t) => {
@@ -330,12 +333,12 @@ t.test("a fault is a weak suspect if the logs show that the calls' work met it",
     return attribute(run.failed(numbers), run, [{ node: "worker", lines }]);
   };
 
-  t.equal(suspectClause(loggedAt(20)), "the weak suspect is worker");
+  t.equal(suspectClause(loggedAt(20)), "a possible cause is worker");
   t.equal(loggedAt(12).suspect, null, "the work was done earlier");
   t.equal(loggedAt(40).suspect, null, "the lines of the final lookups");
 });
 
-t.test("errors during the affected calls are shown without a unique value", async (t) => {
+t.test("errors during the affected operations are shown without a unique value", async (t) => {
   const lines = Object.entries({
     "warning: slow start 1": 1,
     "warning: slow start 2": 5.2,

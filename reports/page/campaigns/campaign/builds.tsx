@@ -27,7 +27,7 @@ export function BuildsSection(props: {
           <ComparisonTable comparison={comparison} />
           <p class="hint builds-note">
             A finding's rate counts the valid and invalid runs of each build in this campaign, in{" "}
-            {plural(comparison.cells, "cell")}. One violation is a defect, whatever its rate.
+            {plural(comparison.cells, "combination")}. One violation is a defect, whatever its rate.
           </p>
         </details>
       ))}

@@ -19,14 +19,14 @@ export function FlakySection(props: {
   const shown = all.filter(({ kind }) => kind !== "steady").slice(0, rowsMax);
   const steady = all.filter(({ kind }) => kind === "steady").length;
   return (
-    <Section id="flaky" title="Flakiest cells">
+    <Section id="flaky" title="Flakiest combinations">
       {shown.length === 0 ? (
-        <p class="hint">In every cell, all runs had the same verdict.</p>
+        <p class="hint">In every combination, all runs had the same verdict.</p>
       ) : (
         <>
           <DataTable
             head={[
-              "Cell",
+              "Combination",
               numeric("Invalid"),
               <th class="wide-column">Rate (95% confidence interval)</th>,
               "Inconclusive",
@@ -40,7 +40,7 @@ export function FlakySection(props: {
             ])}
           />
           <p class="hint">
-            {steady > 0 && `${plural(steady, "cell")} always had the same verdict. `}
+            {steady > 0 && `${plural(steady, "combination")} always had the same verdict. `}
             The rate covers all seeds and campaigns, and excludes inconclusive runs.
           </p>
         </>
@@ -76,9 +76,14 @@ export function SlowSection(props: {
     .sort((a, b) => (b.medianMs ?? 0) - (a.medianMs ?? 0) || (b.maxMs ?? 0) - (a.maxMs ?? 0))
     .slice(0, rowsMax);
   return (
-    <Section id="slow" title="Slowest cells" note={isSimulated ? "in simulated time" : ""}>
+    <Section id="slow" title="Slowest combinations" note={isSimulated ? "in simulated time" : ""}>
       <DataTable
-        head={["Cell", numeric("Runs"), numeric("Median duration"), numeric("Longest duration")]}
+        head={[
+          "Combination",
+          numeric("Runs"),
+          numeric("Median duration"),
+          numeric("Longest duration"),
+        ]}
         rowHead={0}
         rows={shown.map((cell) => [
           <CellLink cell={cell} onChoose={props.onChoose} />,

@@ -63,7 +63,7 @@ function FindingRow(props: ListProps & { readonly finding: CampaignFinding }): V
   );
   const state = stateName(finding);
   const command = isSeen(finding) && reproduceCommand(place, base, run.runDir, run.access);
-  const cells = plural(Object.keys(finding.cells).length, "cell");
+  const cells = plural(Object.keys(finding.cells).length, "combination");
   // A finding's name starts with its system: `raft-kv, stale read`.
   const title = prose(capitalized(name.slice(name.indexOf(", ") + 2)));
   return (

@@ -8,7 +8,7 @@ import { formatDuration } from "../../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
 import { Section } from "../../shared/table.tsx";
 
-const curves = { situations: "Situations", templates: "Log templates" } as const;
+const curves = { situations: "Kinds of fault sequence", templates: "Log templates" } as const;
 
 /** What each search has reached over time. A curve that flattens shows that more time finds little. */
 export function SearchSection({ searches }: { searches: readonly SearchProgress[] }): VNode | null {
@@ -33,8 +33,8 @@ export function SearchSection({ searches }: { searches: readonly SearchProgress[
         </div>
       ))}
       <p class="hint">
-        A situation is a sequence of faults and their targets. A log template is a line without its
-        numbers. The shaded part is this campaign.
+        Fault sequences are of one kind if they have the same faults and targets. A log template is
+        a line without its numbers. The shaded part is this campaign.
       </p>
     </Section>
   );

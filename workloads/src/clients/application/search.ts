@@ -79,7 +79,7 @@ export class Search {
     if (!this.#find.matches && doubled > 1 && doubled * 2 > listed.length)
       return {
         absent: [],
-        problem: "has several items for most calls. Select a call's own with `where`",
+        problem: "has several items for most operations. Select an operation's own with `where`",
       };
     // A later write may rightly take an object off the list, unless others in that state are on it.
     const stateOf = ({ copies: [call] }: Match) => this.#stateOf(call, lookupOf(call));
@@ -100,7 +100,7 @@ export class Search {
     const { similar } = matches.find((one) => one.similar) ?? {};
     const unsure =
       similar &&
-      `lists an item that has ${similar} within other text. Say with \`where\` whether it belongs to that call`;
+      `lists an item that has ${similar} within other text. Say with \`where\` whether it belongs to that operation`;
     return { absent, problem: lists.find((list) => list.problem)?.problem ?? missed ?? unsure };
   }
 
@@ -132,7 +132,7 @@ export class Search {
     // `try` makes only one call.
     if (this.#find.matches ? this.#hasMatched : this.#places.hasAny(Math.min(calls.length, 2)))
       return undefined;
-    return "recognized too few objects of acknowledged calls. List their unique values, or check `where`";
+    return "recognized too few objects of acknowledged operations. List their unique values, or check `where`";
   }
 
   /** If the template throws, it throws again in the request, which reports the error. */

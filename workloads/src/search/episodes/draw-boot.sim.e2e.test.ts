@@ -96,7 +96,7 @@ t.test("an episode has its own load, and ends if its log line never comes", asyn
 
   t.ok(Number(withReads) > Number(usual) + 0.2, `${withReads} and ${usual}`);
   t.notOk(run.records.some(({ fault }) => fault === "kill"));
-  t.match(claimOf(run), { status: "held", evidence: /^1 of 2 episodes/ });
+  t.match(claimOf(run), { status: "held", evidence: /^1 of 2 fault sequences/ });
 });
 
 t.test("a system that is stuck after the last episode is reported as such", async (t) => {

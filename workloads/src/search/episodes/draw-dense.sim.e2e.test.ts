@@ -74,5 +74,5 @@ t.test("a schedule that would ignore a key under `overlap` is rejected", async (
 
   t.throws(load({ until: "failover" }), /until: cannot be combined with overlap/);
   t.throws(load({ optional: false }), /with overlap, needs optional: true/);
-  t.throws(load({}, {}), /overlap: with sequential, needs episodes/);
+  t.throws(load({}, {}), /overlap: with `sequential`, needs `episodes`/);
 });

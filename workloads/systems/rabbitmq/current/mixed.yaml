@@ -18,6 +18,6 @@ nemesis:
     - { fault: clock, offset: [-90s, 90s], every: 40s, for: 8s }
     - { fault: pause, when: { log: "candidate -> leader|detected a new leader" }, nodes: event-node, every: 25s, for: 1s..6s }
     - { at: 85s, fault: disk, kind: rot, files: "*.wal", for: 1s }
-    # Last, because a node can need minutes to boot.
+    # Last, because a node can need minutes to start.
     - { at: 100s, fault: power-loss, nodes: [majority, all], survives: [none, torn], for: 1s }
 check: [{ checker: queue, delivery: at-least-once }, { checker: stats }]
