@@ -1,6 +1,7 @@
 import t from "tap";
 import { noMessages } from "../nodes/messages.ts";
 import { tableOf } from "../operations/table-builder.ts";
+import type { RunResult } from "../result.ts";
 import { scanTrace } from "../testing/synthetic-inside.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { evidenceOf, missingTraces } from "./missing-evidence.ts";
@@ -29,11 +30,20 @@ t.test("missing node files are reported, whether for all nodes or for some", asy
       "No messages between nodes were recorded around the anomaly.",
     ],
   });
-  const result = { ...files.result, provenance: { system: "etcd:v3.5.17" } };
-  const { inside } = evidenceOf({ ...files, result, around });
-  t.same(inside, [], "a store that is not ours records nothing for us");
   const { n1: _, ...logs } = files.logs;
   t.same(evidenceOf({ ...files, logs }).inside, ["The log is missing for n1."]);
+});
+
+t.test("traces and messages are expected only from a built-in system", async (t) => {
+  const around = { ...files.around, traces: {}, messages: noMessages };
+  const missingIn = (driver: RunResult["driver"], provenance: RunResult["provenance"]) =>
+    evidenceOf({ ...files, result: { ...files.result, driver, provenance }, around }).inside;
+
+  t.same(missingIn("docker", { system: "etcd:v3.5.17" }), [], "a system file in Docker");
+  t.same(missingIn("process", { "local processes": "api" }), [], "a local application");
+  t.same(missingIn("running", {}), [], "an existing cluster");
+  t.equal(missingIn("process", { bundle: "41d0c7e2" }).length, 2);
+  t.equal(missingIn("sim", {}).length, 2);
 });
 
 t.test("unreadable trace lines are counted, and an empty trace is reported", async (t) => {

@@ -1,3 +1,4 @@
+import { driverTraits } from "../drivers.ts";
 import type { RunFiles } from "../run-files.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 
@@ -13,9 +14,10 @@ export type Evidence = {
 /** Lets a page warn that it was built from incomplete evidence. Pure. */
 export function evidenceOf(files: RunFiles): Evidence {
   const { traces, windows, messages } = files.around;
-  const { nodes, provenance } = files.result;
-  // A third-party system records nothing for Whitewater, so nothing counts as missing.
-  const isRecording = provenance["system"] === undefined;
+  const { nodes, driver, provenance } = files.result;
+  // Only built-in systems record traces and messages. Outside the simulator, their run names the hash of Whitewater's node program.
+  const isRecording =
+    driverTraits(driver).isDeterministic || "program" in provenance || "bundle" in provenance;
   const noMessages = isRecording && windows.length > 0 && messages.sent.length === 0;
   return {
     history: historyGap(files),

@@ -268,6 +268,7 @@ function resultOf(
     provenance: {
       "git commit": "afc76ab",
       image: "sha256:6e2b8a0f",
+      program: "sha256:41d0c7e2",
       kernel: "6.1.0",
       engine: "Docker 27.5.1",
       node: "v20.20.2",
