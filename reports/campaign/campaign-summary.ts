@@ -70,6 +70,8 @@ export type Occurrence = {
   readonly version?: string | null;
   /** A system file ran in Docker, so `bisect` can try other images. */
   readonly hasImage?: true;
+  /** It ran on an existing cluster, so it cannot be shrunk. */
+  readonly borrowsNodes?: true;
   readonly access?: ClusterAccess;
 };
 
@@ -134,10 +136,12 @@ function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
     const key = JSON.stringify([cell, all, symptoms[0].further]);
     const access = run.digest?.access;
     const hasImage = run.digest?.provenance["system"] !== undefined;
+    const { borrowsNodes } = driverTraits(run.driver);
     const first = { cell, symptoms, seed, runDir, sentence, version: testedVersion(run) };
     const before = alike.get(key) ?? {
       ...first,
       ...(hasImage && { hasImage }),
+      ...(borrowsNodes && { borrowsNodes }),
       ...(access && { access }),
       count: 0,
     };
