@@ -86,6 +86,19 @@ t.test("a request moves to the next node only if it certainly had no effect", as
   t.match(await leaderless("get"), { type: "fail", error: "503 not the leader" });
 });
 
+t.test("the error says why a redirect to an unknown address was not followed", async (t) => {
+  for (const status of [307, 308]) {
+    const stranger = `127.0.0.1:${await listen(t, etagStore())}`;
+    const port = await listen(t, (_, response) =>
+      response.writeHead(status, { location: `http://${stranger}/k?token=secret` }).end(),
+    );
+    const error = `${status} (redirect not followed, because ${stranger} is not a known address of a node)`;
+    t.has(await clientOf(t, { n1: port })("get"), { type: "info", error });
+    const declared = clientOf(t, { n1: port }, { fail: [/^30\d $/] });
+    t.has(await declared("get"), { type: "fail", error: `${status}` }, "`fail` still decides");
+  }
+});
+
 t.test("the route `random` moves one client between the nodes", async (t) => {
   const port = await listen(t, etagStore());
   const ask = clientOf(t, { n1: port, n2: port }, { route: "random" });

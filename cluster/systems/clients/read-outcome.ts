@@ -68,13 +68,15 @@ export function readInSession(
   sent: Sent,
 ): Reading & Pick<Completion, "session"> {
   const { system } = sender.channel;
-  const { outcome, session, problem } = sent;
+  const { outcome, session, problem, hint } = sent;
   const hasUsers = system.logIn?.hasUsers;
   const status = outcome.kind === "answer" ? Number(outcome.status) : Number.NaN;
   let reading = readOutcome(system, f, operation, valuesIn(session, sender), outcome);
   // This status promises no object yet.
   if (status === 202 && reading.type === "ok" && lacksResult(system, f, reading.value))
     reading = { type: "info", error: "202 without a result" };
+  if (hint && reading.type === "info")
+    reading = { ...reading, error: `${reading.error} (${hint})` };
   // All clients share the token of `auth`, and must keep reading while an outage prevents a login.
   const mayBeToken =
     outcome.kind === "answer" &&

@@ -23,6 +23,8 @@ export type Visit = {
   readonly url: URL | null;
   /** The target of a redirect that was not followed. */
   readonly next: URL | null;
+  /** Why a redirect to another address was not followed. It quotes only the host, because the rest may hold a token. */
+  readonly hint?: string;
   /** Whether a redirect turned a write into a GET. The outcome is then that of the next page, and not of the write. */
   readonly isAfterWrite: boolean;
 };
@@ -71,6 +73,10 @@ export async function visit(
     const outcome =
       isUser && location ? { ...answer, headers: { ...answer.headers, location } } : answer;
     const target = next && (isSameSite(next, url, system) ? node : nodeAt(next, channel));
+    if (next && !target) {
+      const hint = `redirect not followed, because ${next.host} is not a known address of a node`;
+      return { outcome, node, url, next, isAfterWrite, hint };
+    }
     if (!next || !target || left === 0 || (isUser && stopsAt(answer, next)))
       return { outcome, node, url, next, isAfterWrite };
     node = target;

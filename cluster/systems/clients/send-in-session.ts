@@ -23,7 +23,7 @@ export type Sender = LoginPlace & {
   readonly within: Op["session"] | "new" | "newest" | "expired" | Session;
 };
 
-export type Sent = Pick<Visit, "outcome" | "node"> & {
+export type Sent = Pick<Visit, "outcome" | "node" | "hint"> & {
   readonly request?: ClientRequest;
   readonly session?: Session | undefined;
   /** Why the request had no session. */
