@@ -32,7 +32,7 @@ const keys = {
   ),
   restart: key(
     duration,
-    "The limit from the restart of a killed node until it responds and is ready. This time does not count against `recovery`.",
+    "The limit from the restart of a killed node until it responds and is ready. This time does not count against `recovery`. A node that resumes after a pause has the same limit, but at least 20 s.",
     "60s",
   ),
   failover: key(duration, "How long the default run waits for another node to take over.", "30s"),

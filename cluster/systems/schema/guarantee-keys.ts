@@ -65,7 +65,7 @@ export const guaranteeKeys = {
   ),
   maxValueSize: key(
     sizeSchema,
-    "The size of the largest value that the system accepts. If you set it, a search also writes values of 1 kB. Default: `1MB`.",
+    "The size of the largest value that the system accepts, which limits a workload's `size`. A search writes values of 1 kB or more only if you set this key. Default: `1MB`.",
   ),
   failover: key(
     boolean,

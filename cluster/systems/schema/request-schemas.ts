@@ -200,7 +200,7 @@ const operationKeys = {
   ),
   eventually: key(
     orFalse(eventually),
-    "For a custom write: the request that looks up its object, and the state that the object must reach. Write `false` if the write changes nothing that any `eventually` request reads.",
+    "For a custom write: the request that looks up its object, and the state that the object must reach. The request cannot use `sql` or `redis`. Write `false` if the write changes nothing that any `eventually` request reads.",
   ),
 } as const;
 

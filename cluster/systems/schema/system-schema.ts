@@ -121,12 +121,12 @@ const software = {
       title: "a file, or a list of files",
       anyOf: [text, { type: "array", minItems: 1, items: text }],
     },
-    "Docker Compose files, instead of `image`, `command`, `user`, `env`, `files` and `restart`.",
+    "Docker Compose files, instead of `image`, `command`, `user`, `env`, `files` and `restart`. Override files, `include` and `extends` follow Compose's rules. Whitewater copies `configs` and `secrets` into the containers. `subnet`, `ip_range` and `gateway` apply only if a service has an `ipv4_address`.",
   ),
   kubernetes: kubernetesSchema,
   ignore: key(
     listOf("a list of keys and services", text),
-    "The Compose keys and services to ignore.",
+    "The Compose keys to ignore, and the services to leave out. These services cannot be nodes.",
   ),
   command: key(
     text,
@@ -191,7 +191,7 @@ const clientKeys = {
   connection: key(connectionSchema, "How clients connect for requests in `sql` and `redis`."),
   tls: key(
     { title: "true, or a mapping with ca, cert, key or name", anyOf: [{ type: "boolean" }, tls] },
-    "Whether clients use TLS. Nodes with an `https://` address always use TLS.",
+    "Whether clients use TLS. It also applies to the `leader` and `ready` requests of all roles. Nodes with an `https://` address always use TLS.",
     false,
   ),
   operations: {
@@ -318,7 +318,7 @@ function topKeys(models: Iterable<string>) {
     ),
     restart: key(
       oneOf(["always"]),
-      "With `always`, Whitewater restarts a node that exits unexpectedly. Default: an unexpected exit is a finding.",
+      "With `always`, Whitewater restarts a node half a second after it exits unexpectedly. Default: an unexpected exit is a finding.",
     ),
     leader: key(leader, "A request that reports whether a node is the leader."),
     rate: rateKey,

@@ -114,7 +114,7 @@ export function topologyKeys<Top extends Record<Replaced, Schema>>(
   return {
     roles: key(
       byName("a mapping of roles by name", name, roleSchema(top, requiredOfRole)),
-      "The kinds of node by name, instead of `nodes`. `--image` does not replace a role's own `image`. If one role has a `local` command, every role needs one.",
+      "The kinds of node by name, instead of `nodes`. In an expression, write a name with a hyphen as `roles['read-replica']`. The roles' `setup` commands run in the order of the roles, and the top-level `setup` and `version` then run in `n1`. `--image` does not replace a role's own `image`. If one role has a `local` command, every role needs one.",
     ),
     entry: key(
       when({ type: "array" }, { ...names, items: entry }, entry),
