@@ -14,7 +14,7 @@ export const claimMeanings: Readonly<Record<string, string>> = {
   "check/suite/deleted":
     "No check examines data that a test suite deletes or overwrites. Excluded.",
   "check/trials":
-    "The exploration has tested enough, and has no finding and no undecided result. Required. It has not tested enough if it tested no race and no fault, if a write never succeeded, or if none of the file's `stores` got a call other than a login or a ping. Without `--sample`, each pair of requests and each write's faults also need their first round of trials.",
+    "The exploration has tested enough, and has no finding and no undecided result. Required. It has not tested enough if it tested no race and no fault, or if none of the file's `stores` got a call other than a login or a ping. Without `--sample`, each write must also succeed at least once, and each pair of requests and each write's faults need their first round of trials.",
   "check/trials/all-operations": "The reads showed an effect of every write. Optional.",
   "check/trials/all-pairs":
     "Every pair of requests was tested, with all its forced orders. Optional.",
