@@ -31,7 +31,7 @@ export const fault: Fault = {
     kind: {
       ...wordsSchema(lookupFailures),
       description:
-        "`nxdomain` responds that the name does not exist. `timeout` drops the response. Default: either.",
+        "`nxdomain` responds that the name does not exist. `timeout` drops the response. A lookup over TCP always times out. Default: either.",
     },
   },
   required: [],

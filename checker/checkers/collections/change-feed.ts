@@ -82,13 +82,15 @@ export const checker: Checker = {
     consistency: {
       enum: Object.keys(registerChecks),
       default: "linearizable",
-      description: "The guarantee for reads and writes.",
+      description:
+        "The guarantee for reads and writes: `linearizable`, `causal`, `session` or `eventual`.",
     },
     withinMs: {
       type: "number",
       exclusiveMinimum: 0,
       default: withinMsDefault,
-      description: "How long a watch may be silent after the load while it is behind.",
+      description:
+        "How long a watch may be silent after the load while it is behind. Default: `timeouts.recovery` of the system file, or `30s`.",
     },
   },
   required: [],

@@ -25,17 +25,18 @@ export const checker: Checker = {
       items: { enum: Object.keys(assumptions) },
       default: [],
       description:
-        "Additional guarantees that the database gives for each single key. They let the checker infer the order of the writes to a register, even if the isolation level does not. Default: none.",
+        "Additional guarantees that the database gives for each single key. They let the checker infer the order of the writes to a register, even if the isolation level does not. `wfr-keys`: a transaction that reads a key and then writes it overwrites the value that it read. `sequential-keys`: each key respects the order of each client's transactions. `linearizable-keys`: each key respects real time. Default: none.",
     },
     allow: {
       type: "array",
       items: { enum: anomalyNames },
-      description: "Anomalies that do not make the history invalid. Default: none.",
+      description:
+        "Anomalies that do not make the history invalid. An allowed anomaly can hide others, so `valid` then does not prove the level. Default: none.",
     },
     initial: {
       type: ["string", "number", "boolean"],
       description:
-        "The value that every register holds before the first transaction. Default: no value.",
+        "The value that every register holds before the first transaction. No transaction may write this value, and a read of `null` is then a `garbage-read`. Default: no value.",
     },
     knownOrder: {
       enum: knownOrders,

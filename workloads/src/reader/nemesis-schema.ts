@@ -49,7 +49,7 @@ const outage = key(
 const inSequence = {
   until: key(
     oneOf(["failover", "write", "end"]),
-    "With `sequential`: when the fault ends. `failover`: after another node has become the leader. `write`: after the unaffected nodes have acknowledged a write. For both, `for` is the time limit, and without the write the run is `vacuous`. `end`: the fault runs last, and is still active when the load ends. Such an entry is left out if the run has a `duration`.",
+    "With `sequential`: when the fault ends. `failover`: after a new leader has acknowledged a write. `write`: after the unaffected nodes have acknowledged a write. For both, `for` is the time limit, and without the write the run is `vacuous`. `end`: the fault runs last, and is still active when the load ends. Such an entry is left out if the run has a `duration`.",
   ),
   unless: key(
     oneOf(["covered", "unavailable"]),
