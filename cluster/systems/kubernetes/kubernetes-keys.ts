@@ -16,7 +16,10 @@ const paths = when({ type: "array" }, listOf("a list of paths", text), {
 const helm = mapping(
   "a mapping with at least chart",
   {
-    chart: key(text, "The folder or the archive of a local chart."),
+    chart: key(
+      text,
+      "The folder or the archive of a local chart, with its dependencies in `charts/`. In a run, `.Capabilities` has the version and the API kinds of your cluster.",
+    ),
     values: key(paths, "Files with values. A later file overrides an earlier file."),
     set: key(
       {
@@ -38,11 +41,11 @@ export const kubernetesSchema = key(
   mapping("a mapping with manifests or helm", {
     manifests: key(
       paths,
-      "YAML or JSON files, folders of them, or Kustomize folders. Subfolders are not read.",
+      "YAML or JSON files, folders of them, or Kustomize folders. Subfolders are not read. Kustomize runs without your kubeconfig and without external plugins.",
     ),
     helm: key(helm, "A Helm chart, which Whitewater renders with `helm template`."),
   }),
-  "The objects to create on a Kubernetes cluster, instead of `image` or `compose`: manifests, a chart or both. It needs `roles`, or the `entry` of an application.",
+  "The objects to create on a Kubernetes cluster, instead of `image` or `compose`: manifests, a chart or both. It needs `roles`, or the `entry` of an application. A system file cannot name a context, a kubeconfig or a namespace.",
 );
 
 export const labelsSchema = {

@@ -36,7 +36,7 @@ export const loadSchema = mapping(
   {
     run: key(
       matching("a command", "\\S"),
-      "A command that runs with `sh` in the folder of this file, again and again. `BASE_URL` has the address of the first entry service, and each also has a variable such as `BASE_URL_ADMIN_API`. A workload for this system has `operations: [{ f: suite }]`, and cannot set `rate`, `groups` or `phases`.",
+      "A command that runs with `sh` in the folder of this file, again and again. `BASE_URL` has the address of the first entry service, and each also has a variable such as `BASE_URL_ADMIN_API`. The file cannot also have `operations`, `journeys`, `client`, `model`, `users`, `auth`, `headers` or `rate`. A workload for this system has `operations: [{ f: suite }]`. It cannot set `rate`, `groups` or `phases`, and its `clients` has no effect.",
     ),
   },
   "run",
