@@ -8,24 +8,38 @@ const runFolder = join(folder, "run");
 const failing = "run quickstart --driver sim --bug M28 --seed 56 --out".split(" ");
 t.before(() => startCli([...failing, runFolder], folder).ended);
 
+for (const [page, expected] of Object.entries({
+  "README.md": [0],
+  "cluster/docs/tutorials/nightly-campaign.md": [0, 0, 0],
+  "cluster/docs/tutorials/read-a-report.md": [1, 1, 0],
+  "cluster/docs/workloads/histories.md": [1, 1, 0, 0, 0],
+})) {
+  t.test(`the commands of ${page} exit as the page says`, async (t) => {
+    const ends = await Array.fromAsync(runExamples(page, join(folder, page), runFolder));
+    t.same(
+      ends.map(({ code }) => code),
+      expected,
+      "exit codes",
+      { ends },
+    );
+  });
+}
+
 for (const page of [
-  "README.md",
-  "cluster/docs/courses/built-in-systems.md",
-  "cluster/docs/nightly/ci.md",
-  "cluster/docs/start/first-run.md",
-  "cluster/docs/failures/diagnose.md",
-  "cluster/docs/courses/simulator.md",
-  "nemesis/docs/schedules.md",
-  "reports/docs/run-report.md",
-  "workloads/docs/campaigns.md",
+  "courses/labs.md",
+  "nightly/campaigns.md",
+  "nightly/ci.md",
+  "nightly/reports.md",
+  "nightly/reproduce.md",
+  "reference/output-files.md",
+  "start/install.md",
+  "start/troubleshooting.md",
+  "workloads/schedules.md",
+  "workloads/workloads.md",
 ]) {
   t.test(`the commands of ${page} work`, async (t) => {
-    for await (const { command, code, stderr } of runExamples(
-      page,
-      join(folder, page),
-      runFolder,
-    )) {
-      if (command.startsWith("bisect ")) continue; // It needs Docker images.
+    const ends = runExamples(join("cluster/docs", page), join(folder, page), runFolder);
+    for await (const { command, code, stderr } of ends) {
       // Whether a planted bug is found depends on the seed.
       const expected = /--bug|RUN_DIR/.test(command) ? [0, 1] : [0];
       // One vacuous run of three exceeds the share that a search allows.

@@ -118,7 +118,9 @@ t.test("every JavaScript example parses", async (t) => {
 // docs-examples.slow.test.ts runs the commands of more pages.
 for (const [page, expected] of Object.entries({
   "cluster/docs/tutorials/first-workload.md": [0, 0, 1],
+  "cluster/docs/workloads/models.md": [1, 0],
   "cluster/docs/reference/codes.md": [0, 0],
+  "cluster/docs/start/verdicts.md": [0],
 })) {
   t.test(`the commands of ${page} exit as the page says`, async (t) => {
     const ends = [];

@@ -42,8 +42,9 @@ export function writtenText(page: string): string {
   return read(page).replace(/<!-- generated: .*?<!-- end generated -->/gs, "");
 }
 
-/** Commands that need Docker, Redis or the user's own history, or that run until they are stopped. */
-const needsMore = /^(serve|clean|worker|merge whitewater)|system\.yaml|history\.edn|--queue/;
+/** Commands that need Docker, Redis, or the user's own code or history, or that run until they are stopped. */
+const needsMore =
+  /^(serve|clean|worker|bisect|doctor|lab |run workload\.yaml$)|system\.yaml|check store\/|--queue/;
 
 export function blocksOf(page: string, which: "all" | "written" = "all"): Block[] {
   const blocks = [...(which === "all" ? read(page) : writtenText(page)).matchAll(fence)];
@@ -84,9 +85,10 @@ export async function* runExamples(
     const args = command
       .replace(/ --open| --driver \w+/g, "")
       .replace(/^(run|campaign) .*/, "$& --driver sim")
+      .replace(/^campaign campaign\.yaml (?!.*--seeds)/, "$&--seeds 1..2 ")
       .replace(/1\.\.\d\d+/, "1..3")
       .split(" ")
-      .map((word) => word.replace(/RUN_DIR|whitewater-runs\/RUN/, runFolder));
+      .map((word) => word.replace("RUN_DIR", runFolder));
     yield { command, ...(await callCliIn(folder, ...args)) };
   }
 }
