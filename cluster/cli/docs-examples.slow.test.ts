@@ -1,9 +1,14 @@
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { execaSync } from "execa";
 import t from "tap";
 import { startCli } from "../tools/testing/cli.ts";
-import { runExamples } from "../tools/testing/manual.ts";
+import { blocksOf, runExamples } from "../tools/testing/manual.ts";
+import { callCliIn } from "./testing/call-cli.ts";
 
 const folder = t.testdir();
+// `init ci` writes to the top of the nearest repository, which must not be this one.
+execaSync("git", ["init", folder]);
 const runFolder = join(folder, "run");
 const failing = "run quickstart --driver sim --bug M28 --seed 56 --out".split(" ");
 t.before(() => startCli([...failing, runFolder], folder).ended);
@@ -49,3 +54,21 @@ for (const page of [
     t.ok(t.count > 0, "the page has commands");
   });
 }
+
+t.test("the tutorial's shop fails its regression test until it is fixed", async (t) => {
+  const [page, shop] = ["cluster/docs/applications/tutorial.md", join(folder, "shop")];
+  const ends = await Array.fromAsync(runExamples(page, shop));
+  t.same(
+    ends.map(({ code }) => code),
+    [0, 1, 0, 1],
+    "try, explore, save and test",
+    { ends },
+  );
+
+  const diff = blocksOf(page).find(({ language }) => language === "diff")?.text ?? "";
+  const [before = "", after = ""] = diff.split("\n").map((line) => line.slice(1));
+  const file = join(shop, "shop.mjs");
+  writeFileSync(file, readFileSync(file, "utf8").replace(before, after));
+
+  t.equal((await callCliIn(shop, "test")).code, 0);
+});

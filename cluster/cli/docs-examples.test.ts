@@ -79,19 +79,22 @@ t.test("every other YAML example fits the schema of the file that it is part of"
     campaign: campaignSchema(registries),
     schedule: nemesisSchema(registries),
     program: programSchema,
+    // These need only be YAML here.
+    ...Object.fromEntries(
+      ["baseline", "test", "compose", "kubernetes", "workflow"].map((part) => [part, {}]),
+    ),
   };
   const problemsOf = (part: string | undefined, text: string): string[] => {
-    const { value, problems } = parseYamlSource("example.yaml", text);
     if (part === "baseline") parseNotes({ file: "example.yaml", text });
-    // These have no schema of ours, or are tested with their page.
-    else if (!/^(compose|kubernetes|workflow|test)$/.test(part ?? "")) {
-      const schema = schemas[part ?? ""];
-      if (schema === undefined) return ['has neither title="FILE" nor a known part="KIND"'];
-      return [...problems, ...findSchemaProblems(value, { ...schema, required: [] })].map(
-        ({ message }) => message,
+    const { value, problems } = parseYamlSource("example.yaml", text);
+    const schema = schemas[part ?? ""];
+    if (schema === undefined) return ['it needs title="FILE" or a known part="KIND"'];
+    return [...problems, ...findSchemaProblems(value, schema)]
+      .map(({ message }) => message)
+      .filter(
+        (message) =>
+          !/^missing key (name|system|operations|check|workloads|seeds|budget):/.test(message),
       );
-    }
-    return problems.map(({ message }) => message);
   };
   const fragments = manualPages.flatMap((page) =>
     blocksOf(page, "written")

@@ -47,7 +47,7 @@ t.test("every page and heading that a message, a template or a comment names exi
     .flatMap(
       (file) =>
         read(file).match(
-          /(?<![\w/])(cluster|workloads|nemesis|checker|reports)\/[\w/-]+\.md(#[\w-]+)?/g,
+          /(?<![\w/])(cluster|workloads|nemesis|checker|reports)\/(docs\/[\w/-]+|[\w/-]*README)\.md(#[\w-]+)?/g,
         ) ?? [],
     )
     .concat(commands.map(({ manual }) => `cluster/docs/${manual}`));
