@@ -70,7 +70,7 @@ export type Occurrence = {
   readonly version?: string | null;
   /** A system file ran in Docker, so `bisect` can try other images. */
   readonly hasImage?: true;
-  /** It ran on an existing cluster, so it cannot be shrunk. */
+  /** It ran on an existing cluster, so the next steps leave out `shrink`. */
   readonly borrowsNodes?: true;
   readonly access?: ClusterAccess;
 };
