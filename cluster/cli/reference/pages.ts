@@ -140,7 +140,7 @@ function codeRegions(): Regions {
 const valuePages: Record<string, string> = {
   nemesis: "[Schedules](../workloads/schedules.md)",
   "phases[].faults": "[Schedules](../workloads/schedules.md)",
-  consistency: "[Isolation levels](../workloads/models.md)",
+  consistency: "[Models](../workloads/models.md)",
 };
 
 function linkValues(row: KeyRow): KeyRow {
