@@ -70,8 +70,6 @@ export type Occurrence = {
   readonly version?: string | null;
   /** A system file ran in Docker, so `bisect` can try other images. */
   readonly hasImage?: true;
-  /** It ran on an existing cluster, so the next steps leave out `shrink`. */
-  readonly borrowsNodes?: true;
   readonly access?: ClusterAccess;
 };
 
@@ -136,12 +134,10 @@ function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
     const key = JSON.stringify([cell, all, symptoms[0].further]);
     const access = run.digest?.access;
     const hasImage = run.digest?.provenance["system"] !== undefined;
-    const { borrowsNodes } = driverTraits(run.driver);
     const first = { cell, symptoms, seed, runDir, sentence, version: testedVersion(run) };
     const before = alike.get(key) ?? {
       ...first,
       ...(hasImage && { hasImage }),
-      ...(borrowsNodes && { borrowsNodes }),
       ...(access && { access }),
       count: 0,
     };

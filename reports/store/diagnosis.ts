@@ -43,19 +43,19 @@ export async function readDiagnosis(runDir: string, result: RunResult): Promise<
   const shrunk = await readShrunk(runDir);
   const isShrunk = originalOf(runDir) !== resolve(runDir);
   const search = isShrunk ? await readShrunk(join(runDir, "..")) : shrunk;
-  const { hasImages, needsContext, borrowsNodes } = driverTraits(result.driver);
   return {
     launcher: launcher(),
     runDir: relative(".", runDir),
-    hasImage: (hasImages && "image of the nodes" in result.provenance) || needsContext,
+    hasImage:
+      (driverTraits(result.driver).hasImages && "image of the nodes" in result.provenance) ||
+      driverTraits(result.driver).needsContext,
     canSave: trialFindings(result.checks.filter(({ checker }) => checker === "trials")).length > 0,
     ...(result.access && { access: result.access }),
     rate: rate && rateSentence(rate, result),
     shrunk: shrunk && shrunkSentence(shrunk),
     done: {
       repro: search !== null || Boolean(rate?.same),
-      // Shrinking needs a fresh cluster for each attempt.
-      shrink: borrowsNodes || search?.stopped === "done" || result.checks.some(isOfTrials),
+      shrink: search?.stopped === "done" || result.checks.some(isOfTrials),
     },
   };
 }

@@ -14,7 +14,7 @@ export type NextTarget = {
   readonly hasImage: boolean;
   /** Its first finding can become a regression test. */
   readonly canSave?: boolean;
-  /** The commands to leave out, because they were run already or do not apply. */
+  /** The commands that need not be run again. */
   readonly done: { readonly repro?: boolean; readonly shrink?: boolean; readonly bundle?: boolean };
 };
 

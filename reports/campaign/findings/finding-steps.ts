@@ -40,9 +40,7 @@ export function findingSteps(
   // A bug report describes a run's worst finding, which is the one without a sentence of its own.
   const isWorst = !isFurther && run.symptoms.some(({ sentence }) => sentence === undefined);
   const done =
-    shrunk === null
-      ? { shrink: isTrial || run.borrowsNodes === true, bundle: !isWorst }
-      : { repro: true, shrink: isMinimal };
+    shrunk === null ? { shrink: isTrial, bundle: !isWorst } : { repro: true, shrink: isMinimal };
   // A shrunk run knows its finding.
   const name = shrunk === null && !isTrial ? finding.name : undefined;
   const hasImage = run.hasImage === true;
