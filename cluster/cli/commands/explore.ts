@@ -58,7 +58,10 @@ export function declareExplore(command: Command): void {
     .option(...trustFlag)
     .option("--image <name>", "overrides the image of the system file")
     .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
-    .option("--keep", "leave the application running; `whitewater clean RUN` removes it")
+    .option(
+      "--keep",
+      "leave the application of the last trial running; `whitewater clean RUN` removes it",
+    )
     .addHelpText("after", "\nExample:\n  whitewater explore system.yaml --sample --budget 3m")
     .action(exitsWith(exploreCommand));
   addAccessFlags(command);

@@ -69,7 +69,10 @@ export function declareTry(command: Command): void {
     )
     .option(...variantFlag)
     .option("--out <folder>", `where the logs are saved (default: ${runsFolder()}/try-TIME)`)
-    .option("--watch", "keep the system running, and try again whenever its files change")
+    .option(
+      "--watch",
+      "keep the system running, and try again whenever its files change, apart from hidden files and logs",
+    )
     .option(...verboseFlag)
     .addHelpText(
       "after",

@@ -77,7 +77,7 @@ export const find = mapping("a mapping with http, or with in and run", {
   ),
   next: key(
     condition,
-    "An expression for the `cursor` of the next page, or null after the last one. Default: the list ends at a page without new items.",
+    "An expression for the `cursor` of the next page, or null after the last one. Default: the list ends at a page without new items, or at status 400, 404, 416 or 422.",
   ),
   where: key(
     condition,
@@ -230,7 +230,7 @@ export const step = mapping(
         ...texts,
         propertyNames: { title: "a variable name such as SHOW_ID", pattern: "^[A-Za-z_]\\w*$" },
       },
-      "With `run`: more environment variables, as templates.",
+      "With `run`: more environment variables, as templates. An object or a list arrives as JSON.",
     ),
     ...operationKeys,
   },

@@ -53,7 +53,7 @@ export const operationKeys = {
       title: "a size such as 100B or 1kB, or a range such as 1kB..1MB",
       anyOf: [{ type: "integer" }, { type: "string", pattern: `^${size}(\\.\\.${size})?$` }],
     },
-    "The size of each written value, from `1B` to `1MB`. In a range, every order of magnitude is equally likely. From 32 bytes on, the history holds only a label such as `v12:1024B`. Not available for `counter`, `mutex`, `bank`, `predicate` and `records`. For `fenced-lock`, set it on `acquire`. Default: a few bytes.",
+    "The size of each written value, from `1B` to `1MB`. In a range, every order of magnitude is equally likely. The values are ASCII text that compresses by only about a quarter. From 32 bytes on, the history holds only a label such as `v12:1024B`. Not available for `counter`, `mutex`, `bank`, `predicate` and `records`. For `fenced-lock`, set it on `acquire`. Default: a few bytes.",
   ),
   version: key(
     oneOf(["last-seen", "latest", "random"]),

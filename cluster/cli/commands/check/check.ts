@@ -88,7 +88,10 @@ export function declareCheck(command: Command): void {
       "the model to check against: a name from `whitewater list models`, or a file such as ./model.mjs (default: set by the history)",
       onlyOne("--model", isPath),
     )
-    .option("--initial <value>", "the initial value of every key, such as 42, [1,2] or abc")
+    .option(
+      "--initial <value>",
+      "the initial value of every key, such as 42, [1,2] or abc; in versioned-kv it has version 1, and a lock cannot have one",
+    )
     .option(
       "--checker <name>",
       "the checker to run: a name from `whitewater list checkers`, or a file such as ./checker.mjs (default: linearizable, or transactions for a history of transactions)",
@@ -128,7 +131,7 @@ export function declareCheck(command: Command): void {
     )
     .option(
       "--explain",
-      "explain an anomaly with all operations involved; for valid, show the witness order; for unknown, show where the search stopped",
+      "explain an anomaly with all operations involved; for valid, show 200 steps of the witness order; for unknown, show where the search stopped",
     )
     .option(...reportFlag)
     .option(...quietFlag)

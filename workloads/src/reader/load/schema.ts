@@ -28,7 +28,7 @@ export const countsMax = { clients: 1000, clientsMax: 10_000, phases: 1000 } as 
 export const loadKeys = {
   clients: key(
     integer(1, countsMax.clients),
-    "The number of concurrent clients at the start. With more than 10 nodes, the default is one client per node.",
+    "The number of concurrent clients at the start. With more than 10 nodes, the default is one client per node. The upper limits of `clients` and `clientsMax` apply to all groups together.",
     10,
   ),
   clientsMax: key(
@@ -54,7 +54,7 @@ export const loadKeys = {
   ),
   collisions: key(
     percentage,
-    "The share of writes that start a collision: one to three other clients write to the same object at the same instant, through other nodes. The extra writes replace the next operations, so the load has more writes than the weights say. An operation's object is its key, or an argument that it takes `from` an earlier operation. Default: `0%`.",
+    "The share of writes that start a collision: one to three other clients write to the same object at the same instant, through other nodes. The extra writes replace the next operations, so the load has more writes than the weights say. An operation's object is its key, or an argument that it takes `from` an earlier operation. An operation without an object starts no collision. Default: `0%`.",
   ),
   fitRate: key(
     boolean,
@@ -71,7 +71,7 @@ export const loadKeys = {
   ),
   readers: key(
     boolean,
-    "Whether each node has an extra client that only reads recently written keys, one at a time. With a `rate`, the readers add at most a quarter of it. After the last heal, each member must then respond as nodes of its role did before the faults. Not available with `groups` or `phases`. Default: `false`.",
+    "Whether each node has an extra client that only reads recently written keys, one at a time. With a `rate`, the readers add at most a quarter of it. A node that joins the cluster gets a reader, and one that leaves loses it. After the last heal, each member must then respond as nodes of its role did before the faults. Not available with `groups` or `phases`. Default: `false`.",
   ),
   pauses: key(
     percentage,
@@ -117,7 +117,7 @@ export function groupsSchema<const S extends Schema>(operations: S) {
     route: like("route", "The node that a client contacts first. Default: the workload's `route`."),
     mode: key(
       { title: "a word such as stale", type: "string" },
-      "The value of the variable `mode` in the group's requests. A client program gets it as the field `mode`. It is undefined for other clients, and in `try`. Default: none.",
+      "The value of the variable `mode` in the group's requests. A client program gets it as the field `mode`. It is undefined for other clients, and in `try`. The preflight check of a run tries the reads with each mode. Default: none.",
     ),
     node: key(
       { title: "a node such as n3, or a role such as leader", type: "string" },
