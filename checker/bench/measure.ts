@@ -107,7 +107,7 @@ export async function measureRun({ what, goal }: Row, file: string): Promise<Mea
     checkOperations === undefined
       ? await readHistory(file)
       : withFile(file, (fd) => readOperations(fd, { format: "auto" }));
-  const stop = what.kind === "csv" ? withReading : stopwatch(emptyBytes);
+  const stop = what.kind === "run" ? stopwatch(emptyBytes) : withReading;
   const result =
     "ops" in read
       ? check?.(read.ops, options, unlimited)

@@ -1,4 +1,4 @@
-import { writeCsv, writeDefaultRun } from "../testing/default-run.ts";
+import { writeCsv, writeDefaultRun, writeEdn } from "../testing/default-run.ts";
 import { generateLarge } from "../testing/large-histories.ts";
 import { writeLarge } from "../testing/transactions/write-large.ts";
 import { writeHist1, writeJsonLines } from "../testing/write-history.ts";
@@ -31,6 +31,7 @@ function writeFile({ what }: Row, path: string): void {
   if (what.kind === "transactions") writeLarge(path, what.shape);
   else if (what.kind === "run") writeDefaultRun(path, what.shape);
   else if (what.kind === "csv") writeCsv(path, what.shape);
+  else if (what.kind === "edn") writeEdn(path, what.shape);
   else if (what.kind === "streamed") {
     const write = what.format === "hist1" ? writeHist1 : writeJsonLines;
     write(path, what.shape.model, generateLarge(what.shape));

@@ -23,7 +23,7 @@ export type Row = {
   readonly what:
     | { readonly kind: "made"; readonly shape: LargeShape; readonly engine: Engine }
     | { readonly kind: "files"; readonly files: readonly string[]; readonly engine: Engine }
-    | { readonly kind: "run" | "csv"; readonly shape: RunShape; readonly check: Check }
+    | { readonly kind: "run" | "csv" | "edn"; readonly shape: RunShape; readonly check: Check }
     | { readonly kind: "transactions"; readonly shape: LargeTransactions }
     | { readonly kind: "streamed"; readonly shape: LargeShape; readonly format: "hist1" | "jsonl" };
 };
@@ -186,9 +186,10 @@ const logRows: readonly Row[] = [100_000, million].map((operations) => ({
   },
 }));
 
-const feedRows: readonly Row[] = [100_000, million].map((operations) => ({
+/** Three watchers receive each write, so the last row has a million writes. */
+const feedRows: readonly Row[] = [100_000, million, 3 * million].map((operations) => ({
   name: `change-feed, ${operations / 1000}k events`,
-  goal: { verdict: "valid", coldCpuMs: 10_000, memoryMb: 1024 },
+  goal: { verdict: "valid", ...(operations <= million && { coldCpuMs: 10_000, memoryMb: 1024 }) },
   what: {
     kind: "run",
     check: ["change-feed", "change-feed"],
@@ -201,6 +202,16 @@ const csvRow: Row = {
   goal: { verdict: "valid", memoryMb: 200 },
   what: {
     kind: "csv",
+    check: ["linearizable", "register", { model: "register" }],
+    shape: { model: "register", operations: 200_000, unknown: 0.05 },
+  },
+};
+
+const ednRow: Row = {
+  name: "reading 400k lines of EDN",
+  goal: { verdict: "valid", memoryMb: 200 },
+  what: {
+    kind: "edn",
     check: ["linearizable", "register", { model: "register" }],
     shape: { model: "register", operations: 200_000, unknown: 0.05 },
   },
@@ -248,6 +259,7 @@ export const rows: readonly Row[] = [
   ...logRows,
   ...feedRows,
   csvRow,
+  ednRow,
   ...streamedRows,
   ...searchRows,
 ];

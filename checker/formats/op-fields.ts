@@ -6,7 +6,8 @@ export type OpFields = Readonly<Record<string, unknown>>;
 
 /** The name of a keyword, or a string as it is; "" for anything else. */
 export function nameOf(value: unknown): string {
-  return typeof value === "string" ? value.replace(/^:/, "") : "";
+  if (typeof value !== "string") return "";
+  return value.startsWith(":") ? value.slice(1) : value;
 }
 
 /** Formats a field for a message. */

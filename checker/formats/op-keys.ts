@@ -41,8 +41,7 @@ export class OpKeys {
       if (isInvoke && key === null) refuse(line, `expected a :key, got none. ${advice}`);
       return { key: key === null ? null : this.#nameOf(key, line), value };
     }
-    const repeatsPair = this.#place === "pair" && isPair && shown(key) === shown(value[0]);
-    if (key !== null && !repeatsPair) {
+    if (key !== null && !(this.#place === "pair" && isPair && shown(key) === shown(value[0]))) {
       refuse(line, `expected no :key, like the first operation, got ${shown(key)}. ${advice}`);
     }
     if (this.#place === "nowhere") {

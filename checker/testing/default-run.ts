@@ -1,3 +1,4 @@
+import { EdnOps } from "../formats/edn/to-edn.ts";
 import type { Op } from "../history/history.ts";
 import { type Load, loads, type Request } from "./default-loads.ts";
 import { largeFeed } from "./large-feed.ts";
@@ -97,6 +98,13 @@ export function writeDefaultRun(path: string, shape: RunShape): void {
   const large = { "partitioned-log": largeLog, "change-feed": largeFeed }[model];
   const ops = large?.(shape.operations) ?? defaultRun(shape);
   for (const op of ops) out.line(JSON.stringify(op));
+  out.close();
+}
+
+/** Writes Jepsen's history.edn. */
+export function writeEdn(path: string, shape: RunShape): void {
+  const [out, edn] = [new Output(path), new EdnOps()];
+  for (const op of defaultRun(shape)) out.line(edn.format(op));
   out.close();
 }
 

@@ -77,11 +77,12 @@ export class EdnForms {
   push(chunk: Uint8Array): void {
     let start = this.#isInForm() ? 0 : -1;
     for (let at = 0; at < chunk.length; at++) {
-      const byte = chunk[at] as number;
-      // Most bytes of a map change nothing.
-      if (isPlain[byte] === 1 && this.#state === states.plain && this.#isInForm()) continue;
-      if (byte === newline) this.line++;
       const wasInForm = this.#isInForm();
+      // Most bytes of a map change nothing.
+      if (wasInForm && this.#state === states.plain)
+        while (at < chunk.length - 1 && isPlain[chunk[at] as number] === 1) at++;
+      const byte = chunk[at] as number;
+      if (byte === newline) this.line++;
       this.#step(byte, chunk, at);
       if (this.#isInForm() === wasInForm) continue;
       if (!wasInForm) {

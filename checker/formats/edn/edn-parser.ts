@@ -8,7 +8,12 @@
  */
 
 const depthMax = 200;
-const delimiters = new Set(' \t\r\n,()[]{}";');
+const code = (char: string): number => char.charCodeAt(0);
+/** By character code: 1 for these ASCII characters. */
+const tableOf = (chars: string): Uint8Array =>
+  Uint8Array.from({ length: 128 }, (_, at) => Number(chars.includes(String.fromCharCode(at))));
+const isSpace = tableOf(" \t\r\n,");
+const isDelimiter = tableOf(' \t\r\n,()[]{}";');
 /** The closing brackets of lists, vectors and sets. */
 const closing: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
 const escapes: Readonly<Record<string, string>> = {
@@ -32,18 +37,25 @@ const characters: Readonly<Record<string, string>> = {
 const addressPattern = /^0x[0-9a-f]+$/i;
 const noBreakSpace = "\u00a0";
 const digitsMax = 15;
-const namesMax = 1000;
-const zero = 0x30;
+const zero = code("0");
+const colon = code(":");
+const quote = code('"');
+const semicolon = code(";");
+const hash = code("#");
+const keywordSlots = 1024;
 const numberPattern = /^([+-]?)(0|[1-9]\d*)(\.\d*)?([eE][+-]?\d+)?([NM]?)$/;
 
 /** Returned instead of a value at the end of a collection or of the input. */
 const none = Symbol("none");
 
+/** A keyword with and without its colon. */
+type Keyword = { readonly text: string; readonly name: string };
+
 export class EdnParser {
   /** Arrays that were written as `#jepsen.independent.Tuple [key value]`. */
   readonly tuples: WeakSet<object> = new WeakSet();
-  /** A cache of keyword names, without their colon. */
-  readonly #names = new Map<string, string>();
+  /** Recent keywords by their hash. A history repeats a few, and a string that is reused is much faster as a key. */
+  readonly #keywords: (Keyword | undefined)[] = new Array(keywordSlots).fill(undefined);
   #text = "";
   #at = 0;
 
@@ -72,6 +84,9 @@ export class EdnParser {
   #value(depth: number): unknown {
     if (depth > depthMax) this.#refuse(`at most ${depthMax} levels of nesting`, "one more");
     this.#skip(depth);
+    const first = this.#peek();
+    if (first === colon) return this.#keyword().text;
+    if (first >= zero && first <= zero + 9) return this.#number();
     const char = this.#text[this.#at];
     if (char === undefined || char === ")" || char === "]" || char === "}") return none;
     if (char === '"') return this.#string();
@@ -82,16 +97,20 @@ export class EdnParser {
     return this.#atom(this.#token());
   }
 
+  /** The code of the next character, or 0 at the end. */
+  #peek(): number {
+    return this.#at < this.#text.length ? this.#text.charCodeAt(this.#at) : 0;
+  }
+
   /** White space, commas, comments and discarded values. */
   #skip(depth: number): void {
     for (;;) {
-      const char = this.#text[this.#at];
-      if (char === " " || char === "\n" || char === "\t" || char === "\r" || char === ",")
-        this.#at++;
-      else if (char === ";") {
+      const char = this.#peek();
+      if (isSpace[char] === 1) this.#at++;
+      else if (char === semicolon) {
         const end = this.#text.indexOf("\n", this.#at);
         this.#at = end === -1 ? this.#text.length : end;
-      } else if (char === "#" && this.#text[this.#at + 1] === "_") {
+      } else if (char === hash && this.#text[this.#at + 1] === "_") {
         this.#at += 2;
         if (this.#value(depth + 1) === none) this.#refuse("a value after #_", undefined);
       } else return;
@@ -117,13 +136,10 @@ export class EdnParser {
     this.#at++;
     const fields: Record<string, unknown> = {};
     for (;;) {
-      this.#skip(depth);
-      const isString = this.#text[this.#at] === '"';
-      const key = this.#value(depth + 1);
-      if (key === none) break;
+      const name = this.#fieldName(depth);
+      if (name === none) break;
       const value = this.#value(depth + 1);
       if (value === none) this.#refuse("a value for each key of a map", this.#text[this.#at]);
-      const name = isString && typeof key === "string" ? key : this.#nameOf(key);
       if (Object.hasOwn(fields, name)) this.#refuse(`one ${name} in a map`, "another");
       if (name === "__proto__") {
         const own = { value, enumerable: true, configurable: true, writable: true };
@@ -135,15 +151,47 @@ export class EdnParser {
     return fields;
   }
 
-  /** The field name for a map key. All maps have the same keys, and reusing one string object per name is faster. */
-  #nameOf(key: unknown): string {
+  /** Parses the next key of a map. */
+  #fieldName(depth: number): string | typeof none {
+    this.#skip(depth);
+    const first = this.#peek();
+    if (first === colon && depth < depthMax) return this.#keyword().name;
+    const key = this.#value(depth + 1);
+    if (key === none) return none;
     if (typeof key !== "string") return JSON.stringify(key);
-    let name = this.#names.get(key);
-    if (name === undefined) {
-      name = key.replace(/^:/, "");
-      if (this.#names.size < namesMax) this.#names.set(key, name);
+    return first === quote ? key : key.replace(/^:/, "");
+  }
+
+  #keyword(): Keyword {
+    const text = this.#text;
+    const start = this.#at;
+    let at = start;
+    let slot = 0;
+    for (; at < text.length && isDelimiter[text.charCodeAt(at)] !== 1; at++)
+      slot = (slot * 31 + text.charCodeAt(at)) & (keywordSlots - 1);
+    this.#at = at;
+    const known = this.#keywords[slot];
+    if (known?.text.length === at - start && text.startsWith(known.text, start)) return known;
+    const token = text.slice(start, at);
+    this.#refuseNoBreakSpace(token);
+    const keyword = { text: token, name: token.slice(1) };
+    this.#keywords[slot] = keyword;
+    return keyword;
+  }
+
+  /** Parses a token that begins with a digit. Most are short integers, which need no string and no regex. */
+  #number(): unknown {
+    const start = this.#at;
+    let number = 0;
+    for (let digit = this.#peek() - zero; digit >= 0 && digit <= 9; digit = this.#peek() - zero) {
+      number = number * 10 + digit;
+      this.#at++;
     }
-    return name;
+    const digits = this.#at - start;
+    const isPlain = digits <= (this.#text.charCodeAt(start) === zero ? 1 : digitsMax);
+    if (isPlain && isDelimiter[this.#peek()] === 1) return number;
+    this.#at = start;
+    return this.#atom(this.#token());
   }
 
   #string(): string {
@@ -212,20 +260,17 @@ export class EdnParser {
 
   #token(): string {
     const start = this.#at;
-    while (this.#at < this.#text.length && !delimiters.has(this.#text[this.#at] ?? "")) this.#at++;
+    while (this.#at < this.#text.length && isDelimiter[this.#peek()] !== 1) this.#at++;
     return this.#text.slice(start, this.#at);
   }
 
   #atom(token: string): unknown {
-    // Most tokens are keywords and short integers, which need no regex.
-    if (token.startsWith(":") && !token.includes(noBreakSpace)) return token;
-    if (isShortInteger(token)) return Number(token);
     if (token === "nil") return null;
     if (token === "true") return true;
     if (token === "false") return false;
     const [, sign, digits, fraction, exponent] = numberPattern.exec(token) ?? [];
     if (digits === undefined) {
-      if (token.includes(noBreakSpace)) this.#refuse("a space", "a no-break space (U+00A0)");
+      this.#refuseNoBreakSpace(token);
       const isOdd = /^[+-]?\d/.test(token) && !token.includes("/") && !addressPattern.test(token);
       if (isOdd) this.#refuse("a number", token);
       return token;
@@ -236,18 +281,12 @@ export class EdnParser {
     return isExact ? number : token;
   }
 
+  #refuseNoBreakSpace(token: string): void {
+    if (token.includes(noBreakSpace)) this.#refuse("a space", "a no-break space (U+00A0)");
+  }
+
   #refuse(expected: string, got: string | undefined): never {
     const seen = got === undefined ? "the end of the input" : JSON.stringify(got.slice(0, 40));
     throw new SyntaxError(`expected ${expected}, got ${seen}`);
   }
-}
-
-function isShortInteger(token: string): boolean {
-  if (token.length === 0 || token.length > digitsMax) return false;
-  if (token.length > 1 && token.charCodeAt(0) === zero) return false;
-  for (let at = 0; at < token.length; at++) {
-    const digit = token.charCodeAt(at) - zero;
-    if (digit < 0 || digit > 9) return false;
-  }
-  return true;
 }
