@@ -44,8 +44,8 @@ export function foreignPart(value: unknown, levels: number = levelsMax): string 
   if (typeof value === "number") return Number.isFinite(value) ? null : `the number ${value}`;
   if (typeof value !== "object") return `a ${typeof value}`;
   if (levels === 0) return `more than ${levelsMax} levels of nesting, or a circular reference`;
-  const kind = Object.prototype.toString.call(value).slice(8, -1);
-  if (kind !== "Object" && kind !== "Array") return `a ${kind}`;
+  const kind = Object.prototype.toString.call(value);
+  if (kind !== "[object Object]" && kind !== "[object Array]") return `a ${kind.slice(8, -1)}`;
   for (const part of Object.values(value)) {
     const foreign = foreignPart(part, levels - 1);
     if (foreign !== null) return foreign;

@@ -25,45 +25,62 @@ export const registerChecks: Readonly<Record<string, readonly Checker[]>> = {
   eventual: [],
 };
 
-/** Checks the reads and the writes without the feed. A deletion writes null, and that of a missing key reads null. */
+/** Checks the reads and the writes without the feed. */
 export function checkRegisters(
   ops: readonly Op[],
-  { changes, reads, promises }: Feed,
+  feed: Feed,
   checks: readonly Checker[],
   { onInvalid: _, ...budget }: Budget,
 ): CheckResult[] {
-  const all: Operation[] = [];
-  const add = (call: Op, end: Op | null, own: Omit<Operation, "index" | "call" | "return">) =>
-    all.push({ index: call.index, call: call.index, return: end?.index ?? Infinity, ...own });
-  for (const { key, value, call, end } of reads) {
-    const process = Number(call.process);
-    add(call, end, {
-      process,
-      f: "read",
-      key: key.name,
-      input: null,
-      output: value,
-      outcome: "ok",
-    });
-  }
-  for (const { id, key, value: input, write, outcome } of changes) {
-    const { call, end } = write;
-    // The steps of a transaction have no order, so none of them belongs to the session.
-    const process =
-      call.key === undefined && !promises.isLinearizable ? ops.length + id : Number(call.process);
-    if (outcome === "unknown")
-      add(call, null, { process, f: "write", key: key.name, input, outcome: "open" });
-    else if (outcome === "changed")
-      add(call, end, { process, f: "write", key: key.name, input, outcome: "ok" });
-    else if (end?.type === "ok" && promises.isLinearizable)
-      add(call, end, { process, f: "read", key: key.name, input, output: null, outcome: "ok" });
-  }
-  const operations = toColumns(
-    all.sort((a, b) => a.call - b.call),
-    ops,
-  );
+  const operations = toColumns(registerOperations(feed, ops.length), ops);
   const options = { model: "register", order: "causal" };
   return checks.flatMap((one) => one.checkOperations?.(operations, options, budget) ?? []);
+}
+
+/**
+ * Yields the reads and the writes in the order of their calls, so that they need not all be in memory. A deletion writes null, and
+ * that of a missing key reads null. No client has a number from `unusedProcess` on.
+ */
+function* registerOperations(feed: Feed, unusedProcess: number): Generator<Operation> {
+  const { isLinearizable } = feed.promises;
+  let next = 0;
+  for (const { id, key, value, write, outcome } of feed.changes) {
+    const { call, end } = write;
+    while (Number(feed.reads[next]?.call.index) < call.index)
+      yield readOf(feed.reads[next++] as Read);
+    if (outcome === "none") {
+      if (end?.type === "ok" && isLinearizable) yield readOf({ key, value: null, call, end });
+      continue;
+    }
+    const isOpen = outcome === "unknown";
+    yield {
+      index: call.index,
+      // The steps of a transaction have no order, so none of them belongs to the session.
+      process:
+        call.key === undefined && !isLinearizable ? unusedProcess + id : Number(call.process),
+      f: "write",
+      key: key.name,
+      input: value,
+      outcome: isOpen ? "open" : "ok",
+      call: call.index,
+      return: isOpen ? Infinity : Number(end?.index),
+    };
+  }
+  yield* feed.reads.slice(next).map(readOf);
+}
+
+function readOf({ key, value, call, end }: Read): Operation {
+  return {
+    index: call.index,
+    process: Number(call.process),
+    f: "read",
+    key: key.name,
+    input: null,
+    output: value,
+    outcome: "ok",
+    call: call.index,
+    return: end.index,
+  };
 }
 
 /**

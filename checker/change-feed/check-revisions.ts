@@ -1,75 +1,71 @@
 import type { Op } from "../history/history.ts";
-import { type Change, type Feed, hasHappened, type Key, type Sighting } from "./feed.ts";
+import { type Change, type Feed, hasHappened, type Sighting } from "./feed.ts";
 import type { Violation } from "./violations.ts";
 
 // Rules of the `change-feed` checker for revisions. A sighting is a revision in a response that changed nothing, such as that of
 // a read. Revisions are compared within a lane, which is all keys, or one key with `order: per-key`.
 
-/** An operation that has a revision. `settled` is the moment from which it binds later operations. */
-type Mark = {
-  readonly key: Key;
-  readonly call: Op;
-  readonly settled: number;
-  readonly revision: number;
-  readonly isWrite: boolean;
-};
+/** An operation that has a revision. */
+type Mark = Change | Sighting;
+
+const isWrite = (mark: Mark): mark is Change => "write" in mark;
+const callOf = (mark: Mark): Op => (isWrite(mark) ? mark.write.call : mark.call);
+const respondedAt = (mark: Mark): number => Number((isWrite(mark) ? mark.write : mark).end?.index);
+const settledAt = (mark: Mark): number => (isWrite(mark) ? mark.write.settled : mark.end.index);
 
 /** Finds the revisions that two writes share, and those that go back in time. */
 export function checkRevisions({ changes, sightings, promises }: Feed): Violation[] {
-  const numbered = changes.filter((one) => hasHappened(one) && !Number.isNaN(one.revision));
-  const writes = numbered.map((one) => markOf(one, one.write.settled));
-  if (!promises.isLinearizable) return [...shared(writes), ...backward(writes, writes)];
-  const seen = sightings.map(sightingMark);
+  const writes = changes.filter((one) => hasHappened(one) && !Number.isNaN(one.revision));
+  if (!promises.isLinearizable) return [...shared(writes), ...backward(writes, settledAt, writes)];
   // A feed may be a little ahead of the reads, so only a response binds them.
-  const acknowledged = numbered.flatMap((one) =>
-    seen.length > 0 && one.write.end?.type === "ok" ? markOf(one, one.write.end.index) : [],
-  );
+  const acknowledged = writes.filter(({ write }) => write.end?.type === "ok");
   return [
     ...shared(writes),
-    ...backward([...writes, ...seen], writes),
-    ...backward([...acknowledged, ...seen], seen),
+    ...backward([...writes, ...sightings], settledAt, writes),
+    ...backward([...acknowledged, ...sightings], respondedAt, sightings),
   ];
 }
 
-function markOf({ key, write, revision }: Change, settled: number): Mark {
-  return { key, call: write.call, settled, revision, isWrite: true };
-}
-
-function sightingMark({ key, call, end, revision }: Sighting): Mark {
-  return { key, call, settled: end.index, revision, isWrite: false };
-}
-
-function shared(writes: readonly Mark[]): Violation[] {
+function shared(writes: readonly Change[]): Violation[] {
   const sorted = writes.toSorted((a, b) => a.key.lane - b.key.lane || a.revision - b.revision);
   const found: Violation[] = [];
-  sorted.forEach(({ key, call, revision }, at) => {
+  sorted.forEach(({ key, write, revision }, at) => {
     const other = sorted[at - 1];
-    if (other?.revision !== revision || other.key.lane !== key.lane || other.call === call) return;
-    const reason = `${nameOf(other.call)} and ${nameOf(call)} both got revision ${revision}`;
-    found.push({ name: "shared-revision", key, reason, blamed: call, related: [other.call] });
+    if (other?.revision !== revision || other.key.lane !== key.lane || other.write === write)
+      return;
+    const [first, blamed] = [other.write.call, write.call];
+    const reason = `${nameOf(first)} and ${nameOf(blamed)} both got revision ${revision}`;
+    found.push({ name: "shared-revision", key, reason, blamed, related: [first] });
   });
   return found;
 }
 
-/** Compares each of `later` with the highest revision that was settled when it began. */
-function backward(earlier: readonly Mark[], later: readonly Mark[]): Violation[] {
-  const settled = earlier.toSorted((a, b) => a.settled - b.settled || 0);
+/**
+ * Compares each of `later`, which are in the order of their calls, with the highest revision that bound it when it began.
+ * `bindsFrom` is the moment from which one of `earlier` does so.
+ */
+function backward(
+  earlier: readonly Mark[],
+  bindsFrom: (mark: Mark) => number,
+  later: readonly Mark[],
+): Violation[] {
+  const binding = earlier.toSorted((a, b) => bindsFrom(a) - bindsFrom(b) || 0);
   const highest: Mark[] = [];
   const found: Violation[] = [];
   let next = 0;
-  for (const one of later.toSorted((a, b) => a.call.index - b.call.index)) {
-    const { key, call, revision, isWrite } = one;
-    for (; Number(settled[next]?.settled) < call.index; next++) {
-      const mark = settled[next] as Mark;
+  for (const one of later) {
+    const { key, revision } = one;
+    const call = callOf(one);
+    for (let mark = binding[next]; mark && bindsFrom(mark) < call.index; mark = binding[++next]) {
       if (!(mark.revision <= Number(highest[mark.key.lane]?.revision)))
         highest[mark.key.lane] = mark;
     }
     const top = highest[key.lane];
     if (top === undefined || revision > top.revision) continue;
     // Two writes with one revision are reported as sharing it.
-    if (revision === top.revision && (!isWrite || top.isWrite)) continue;
-    const reason = `${nameOf(call)} got revision ${revision}, although ${nameOf(top.call)} had got ${top.revision} before it began`;
-    found.push({ name: "backward-revision", key, reason, blamed: call, related: [top.call] });
+    if (revision === top.revision && (!isWrite(one) || isWrite(top))) continue;
+    const reason = `${nameOf(call)} got revision ${revision}, although ${nameOf(callOf(top))} had got ${top.revision} before it began`;
+    found.push({ name: "backward-revision", key, reason, blamed: call, related: [callOf(top)] });
   }
   return found;
 }

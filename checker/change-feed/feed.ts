@@ -93,7 +93,7 @@ export type Watch = Answered & {
 export type Feed = {
   readonly promises: Promises;
   readonly keys: Map<string, Key>;
-  /** These two are in the order of their calls. */
+  /** These three are in the order of their calls. */
   readonly changes: Change[];
   readonly reads: Read[];
   readonly sightings: Sighting[];

@@ -11,9 +11,10 @@ class Trail {
     return this.#log.length;
   }
 
-  set<Item>(list: Item[], at: number, item: Item): void {
-    this.#log.push(list, at, list[at]);
-    list[at] = item;
+  set(list: (Entry | undefined)[], at: number, entry: Entry | undefined): void {
+    // A watch is undone as a whole, so only its first write to a place needs a record.
+    if (entry === undefined || list[at]?.watch !== entry.watch) this.#log.push(list, at, list[at]);
+    list[at] = entry;
   }
 
   undoTo(length: number): void {

@@ -22,7 +22,8 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Adds the watches to a feed, and finds the write of each event. Returns the events that contradict their writes. */
 export function readWatches(ops: readonly Op[], feed: Feed): Violation[] {
-  const reader = new WatchReader(feed);
+  const calls = ops.filter(({ f, type }) => f === "watch" && type === "invoke");
+  const reader = new WatchReader(feed, new Set(calls.map(({ value }) => fieldsOf(value)["after"])));
   // Any unknown outcome ends a process, and with it its watch.
   for (const op of ops)
     if (op.f === "watch" || op.f === "poll" || op.type === "info") reader.read(op);
@@ -46,6 +47,8 @@ function requestOf(call: Op) {
 class WatchReader {
   readonly found: Violation[] = [];
   readonly #feed: Feed;
+  /** The positions that some watch of the history resumes from. */
+  readonly #resumed: ReadonlySet<unknown>;
   /** These two are by process. */
   readonly #calls = new Map<Op["process"], Op>();
   readonly #open = new Map<Op["process"], Watch>();
@@ -54,8 +57,9 @@ class WatchReader {
   /** The deletions of a key by the revisions in their responses, before events fill in the others. */
   readonly #deletions = new Map<Key, Map<number, Change[]>>();
 
-  constructor(feed: Feed) {
+  constructor(feed: Feed, resumed: ReadonlySet<unknown>) {
     this.#feed = feed;
+    this.#resumed = resumed;
   }
 
   read(op: Op): void {
@@ -136,7 +140,9 @@ class WatchReader {
     const known = change ? undefined : watch.positions.get(token);
     const isOld = known && (known.change !== undefined || known.watch.since <= watch.since);
     const goesBack = token === null ? !(revision >= watch.highest) : isOld;
-    if (!goesBack) this.#offer(token ?? revision, entry);
+    // Every token is kept, because a later entry may repeat it.
+    if (!goesBack && (token !== null || this.#resumed.has(revision)))
+      this.#offer(token ?? revision, entry);
     if (revision > watch.highest) watch.highest = revision;
   }
 

@@ -1,12 +1,12 @@
 import type { Op } from "./history.ts";
-import { pairOperations } from "./pairing.ts";
+import { countOperations } from "./pairing.ts";
 
 /** The two lines of an operation, as they were recorded; `end` is null where the history has none. */
 export type Exchange = { readonly call: Op; readonly end: Op | null };
 
 /** All client operations, including failed ones, in call order. Throws the same errors as `pairOperations`. */
 export function exchangesOf(ops: readonly Op[]): Exchange[] {
-  pairOperations(ops);
+  countOperations(ops);
   return exchangesIn(ops);
 }
 

@@ -37,17 +37,16 @@ export function parseOp(text: string, line: number): Op {
 
 /** Converts the fields of a line to an op. Throws `HistoryError` if they are not a valid op. */
 export function toOp(fields: Readonly<Record<string, unknown>>, line: number): Op {
-  const { index, time, process, type, f } = fields;
+  const { index, time, process, type, f, key, error, node } = fields;
   expect(isCount(index), `an integer >= 0 as "index"`, index, line);
   expect(typeof time === "number" && Number.isFinite(time), `a number as "time"`, time, line);
   const isProcess = isCount(process) || process === "nemesis";
   expect(isProcess, `an integer >= 0 or "nemesis" as "process"`, process, line);
   expect(types.has(type), `"invoke", "ok", "fail" or "info" as "type"`, type, line);
   expect(typeof f === "string", `a string as "f"`, f, line);
-  for (const name of ["key", "error", "node"]) {
-    const field = fields[name];
-    expect(field === undefined || typeof field === "string", `a string as "${name}"`, field, line);
-  }
+  expect(key === undefined || typeof key === "string", `a string as "key"`, key, line);
+  expect(error === undefined || typeof error === "string", `a string as "error"`, error, line);
+  expect(node === undefined || typeof node === "string", `a string as "node"`, node, line);
   return fields as Op;
 }
 

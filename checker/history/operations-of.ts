@@ -13,7 +13,7 @@ export const operationsOf: (ops: readonly Op[]) => Operations = perHistory((ops)
 );
 
 /** Converts operations, in call order, to columns. Includes times and nodes if `ops` is given. */
-export function toColumns(list: readonly Operation[], ops: readonly Op[] = []): Operations {
+export function toColumns(list: Iterable<Operation>, ops: readonly Op[] = []): Operations {
   const builder = new OperationsBuilder();
   for (const operation of list) {
     const row = builder.addRow();

@@ -76,20 +76,35 @@ export function pairLines<Call extends Pending>(
   };
 }
 
-function pairNow(ops: readonly Op[]): Operation[] {
-  /** By the index of the invocation. */
-  const completions: (Op | undefined)[] = new Array(ops.length);
-  const invocations: Op[] = [];
+/** The length of `pairOperations(ops)`, with the same errors. It keeps no operation in memory. */
+export const countOperations: (ops: readonly Op[]) => number = perHistory((ops) => {
+  let count = 0;
   const take = pairLines(
     (invocation) => {
-      invocations.push(invocation);
+      count++;
       return invocation;
     },
-    ({ index }, completion) => {
-      completions[index] = completion;
+    (_, completion) => {
+      if (outcomeOf(completion) === null) count--;
     },
   );
   for (const op of ops) take(op);
+  return count;
+});
+
+function pairNow(ops: readonly Op[]): Operation[] {
+  countOperations(ops);
+  /** By the index of the invocation. */
+  const completions: (Op | undefined)[] = new Array(ops.length);
+  const invocations: Op[] = [];
+  const pending = new Map<Op["process"], number>();
+  for (const op of ops) {
+    if (op.process === "nemesis") continue;
+    if (op.type === "invoke") {
+      invocations.push(op);
+      pending.set(op.process, op.index);
+    } else completions[pending.get(op.process) as number] = op;
+  }
 
   const operations: Operation[] = [];
   for (const invocation of invocations) {

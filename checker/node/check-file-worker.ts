@@ -16,7 +16,7 @@ import { checkForGroups, groupsOfCheck } from "../history/groups.ts";
 import type { Op } from "../history/history.ts";
 import { countIgnored, mapOps } from "../history/mapped-sink.ts";
 import { failedOf, type Operations, operationAt } from "../history/operations.ts";
-import { pairOperations } from "../history/pairing.ts";
+import { countOperations, pairOperations } from "../history/pairing.ts";
 import { vacuousIfWeak, weakEvidenceOf } from "../linearizability/weak-evidence.ts";
 import { models } from "../models.ts";
 import type {
@@ -265,10 +265,11 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
   ({ clientNames } = reader);
   const skipped = read.filter(({ process }) => process === "nemesis").length;
   const ops = mapOps(read, input.functions);
-  const paired = pairOperations(ops);
+  const operationCount = countOperations(ops);
   const model = modelFor(checker, header?.model ?? null, "jsonl");
   const known = models[model ?? ""];
-  if (known !== undefined) for (const operation of paired) refuseForeign(known, operation);
+  if (known !== undefined)
+    for (const operation of pairOperations(ops)) refuseForeign(known, operation);
   return {
     format,
     model,
@@ -276,7 +277,7 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
     skipped,
     truncatedAtLine,
     clientNames,
-    operationCount: paired.length,
+    operationCount,
     ignoredCount: countIgnored(ops),
     operations: null,
     check: (options, budget) =>
