@@ -1,4 +1,4 @@
-import { createRequire } from "node:module";
+import { createRequire, getCompileCacheDir } from "node:module";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
 
@@ -15,8 +15,11 @@ export function startWorker(module: string, workerData: unknown, heapBytes: numb
   const code = isSource
     ? packed.getOrInsertComputed(module, packSource)
     : new URL(`./${module}.js`, import.meta.url);
+  // A thread inherits a compile cache only through its environment.
+  const cache = getCompileCacheDir();
+  const env = { ...(cache !== undefined && { NODE_COMPILE_CACHE: cache }), ...process.env };
   // The thread does not need this process's flags for loading TypeScript.
-  return new Worker(code, { workerData, resourceLimits, execArgv: [] });
+  return new Worker(code, { workerData, resourceLimits, env, execArgv: [] });
 }
 
 /** In a checkout, bundles the module into one file, because a TypeScript loader per thread takes ten times as long. */

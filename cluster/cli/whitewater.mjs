@@ -9,6 +9,8 @@ if (Number.parseInt(process.versions.node, 10) < 26) {
   );
   process.exit(69);
 }
+// Parsing the bundles is the largest part of a short command. Node keeps the result in the temporary folder, as it does for npm.
+process.getBuiltinModule("node:module").enableCompileCache();
 if (existsSync(new URL("../tools/build/build.mjs", import.meta.url))) {
   const { buildIfStale } = await import("../tools/build/build.mjs");
   try {

@@ -5,7 +5,7 @@ import { median } from "../../../reports/median.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { firstSteps, timeFirstSteps } from "./first-steps.ts";
 
-// Compares the startup time of informational commands with an idle Node process, or a new user's first steps with those in
+// Compares the startup time of short commands with an idle Node process, or a new user's first steps with those in
 // another checkout. They run alternately, so that other load on the machine affects all of them equally.
 
 const launcher = join(projectRoot, "cluster/cli/whitewater.mjs");
@@ -16,7 +16,15 @@ const commands: Readonly<Record<string, readonly string[]>> = {
   "whitewater list faults": [launcher, "list", "faults"],
   "whitewater list bugs": [launcher, "list", "bugs"],
   "whitewater list workloads": [launcher, "list", "workloads"],
+  "whitewater validate": [launcher, "validate", join(projectRoot, "workloads/quickstart.yaml")],
+  "whitewater check": [launcher, "check", "-", "--model", "register"],
 };
+/** The standard input of `check`. */
+const history = `{"type":"invoke","f":"write","process":0,"value":1}
+{"type":"ok","f":"write","process":0,"value":1}
+{"type":"invoke","f":"read","process":1}
+{"type":"ok","f":"read","process":1,"value":1}
+`;
 
 const { values, positionals } = parseArgs({
   options: { baseline: { type: "string" }, rounds: { type: "string" } },
@@ -55,7 +63,7 @@ function compareWithNode(): void {
   for (let round = 0; round <= rounds; round++) {
     for (const [name, args] of Object.entries(commands)) {
       const startMs = performance.now();
-      const { status } = spawnSync(process.execPath, args, { stdio: "ignore" });
+      const { status } = spawnSync(process.execPath, args, { input: history });
       if (status !== 0) throw new Error(`${name} exited with code ${status}`);
       // The first round builds what is stale and fills the caches.
       if (round > 0) tookMs.get(name)?.push(performance.now() - startMs);

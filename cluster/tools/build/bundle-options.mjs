@@ -14,6 +14,19 @@ const lazyPackagesPlugin = {
   },
 };
 
+/** An `import` of node:http reads all of its exports, and that of `WebSocket` loads all of undici. `require` does not. */
+const lazyHttpPlugin = {
+  name: "lazy-http",
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^node:http$/ }, ({ kind, path }) =>
+      kind === "import-statement" ? { path, namespace: "required" } : undefined,
+    );
+    onLoad({ filter: /./, namespace: "required" }, () => ({
+      contents: 'module.exports = require("node:http");',
+    }));
+  },
+};
+
 /** esbuild's options for a bundle in `outdir` of the compiled modules in `dist`, with the packages that they import. */
 export function bundleOptions(dist, outdir, plugins = []) {
   return {
@@ -27,7 +40,7 @@ export function bundleOptions(dist, outdir, plugins = []) {
     banner: {
       js: 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);',
     },
-    plugins: [...plugins, lazyPackagesPlugin, placePlugin(dist, outdir)],
+    plugins: [...plugins, lazyPackagesPlugin, lazyHttpPlugin, placePlugin(dist, outdir)],
     logLevel: "silent",
   };
 }
