@@ -108,6 +108,19 @@ export function hitBug({ report, isPanic }: Exit): boolean {
   return isPanic === true || /panic|assertion|signal/.test(report?.kind ?? "");
 }
 
+const storageError =
+  /\b(?:ENOSPC|EDQUOT|EROFS|EIO)\b|no space left|disk (?:is )?full|\bI\/?O ?(?:error|exception)|input\/output error|read-only file ?system/i;
+
+/**
+ * Whether a crash is a bug even if the disk is failing. A store may give up at a failed write, also with a panic or an abort. But
+ * a failed assertion or a segmentation fault that names no such error shows that the store mishandled it.
+ */
+export function mishandledDisk({ report, signal, lastLines }: ProcessExit): boolean {
+  const isBroken =
+    report?.kind === "assertion" || /SIGSEGV|signal:? 11\b/.test(`${signal} ${report?.signature}`);
+  return isBroken && !lastLines.some((line) => storageError.test(line));
+}
+
 /** The exit of a process that Whitewater was stopping or killing, if it had also crashed. Whitewater's own signal is removed. */
 export function crashDespite(end: "stop" | "kill", exit: ProcessExit): ProcessExit | null {
   if (!hitBug(exit)) return null;

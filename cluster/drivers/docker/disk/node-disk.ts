@@ -13,7 +13,7 @@ import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { createTurns } from "../../in-turn.ts";
 import type { Engine } from "../engine/engine.ts";
 import { accepting } from "../engine/engine-error.ts";
-import type { NodeContainer } from "../pod/node-container.ts";
+import { failingDisk, type NodeContainer } from "../pod/node-container.ts";
 import type { DiskParts, DiskPlan } from "./create-disk.ts";
 import { diskLabels } from "./disk-labels.ts";
 
@@ -90,15 +90,14 @@ export class NodeDisk {
         throw new Error("the cluster was started without support for I/O errors and latency");
       if (!next.isStalled) await this.#setStalled(false);
       // A store's watchdog may also end it during a stall.
-      if (next.isFull || next.isStalled || hasErrors(next))
-        this.#node.allowExit("disk fault", true);
+      if (next.isFull || next.isStalled || hasErrors(next)) this.#node.allowExit(failingDisk, true);
       if (next.readErrorPermille > 0) await mount.ask("evict", {});
       if (this.#plan.hasFuse) await device.ask("shape", { shape, seed: this.#seed() });
       if (hasErrors(was) && !hasErrors(next)) await this.#recover();
       this.#shape = next;
       await this.#setFull(next.isFull);
       if (next.isStalled) await this.#setStalled(true);
-      if (shape === null) this.#node.allowExit("disk fault", false);
+      if (shape === null) this.#node.allowExit(failingDisk, false);
     });
   }
 

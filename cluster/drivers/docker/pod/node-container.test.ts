@@ -1,5 +1,5 @@
 import t from "tap";
-import { createNodeContainer, exitDeadline } from "./node-container.ts";
+import { createNodeContainer, exitDeadline, failingDisk } from "./node-container.ts";
 import type { Pod } from "./pod.ts";
 
 t.test("a node may exit during a fault and for 10 s after it", async (t) => {
@@ -52,6 +52,40 @@ t.test("a restart policy covers an exit right after a heal", async (t) => {
   await node.kill();
 
   t.match(exits, [{ isRestarted: true }]);
+});
+
+t.test("a failing disk excuses an exit, but not a crash that it does not explain", async (t) => {
+  const isReported = async (cause: string, StatusCode: number, log: string): Promise<boolean> => {
+    const ended = Promise.withResolvers();
+    const header = Buffer.from([1, 0, 0, 0, 0, 0, 0, log.length]);
+    const container = {
+      start: async () => {},
+      kill: async () => {},
+      wait: () => ended.promise,
+      logs: async () => Buffer.concat([header, Buffer.from(log)]),
+      inspect: async () => ({ State: { Running: false, Pid: 0 } }),
+    };
+    const exits: object[] = [];
+    const node = createNodeContainer({ node: "n1", container } as unknown as Pod, {
+      onExit: (one) => exits.push(one),
+      isRestarted: false,
+      onStart: () => undefined,
+      watchOutput: null,
+    });
+    await node.start();
+    node.allowExit(cause, true);
+    ended.resolve({ StatusCode });
+    await node.kill();
+    return exits.length > 0;
+  };
+  const assertion = "kv: log.c:9: truncate: Assertion `index < next' failed.\n";
+
+  t.equal(await isReported(failingDisk, 134, assertion), true);
+  t.equal(await isReported(failingDisk, 139, ""), true);
+  t.equal(await isReported(failingDisk, 134, `write: Input/output error\n${assertion}`), false);
+  t.equal(await isReported(failingDisk, 2, "panic: failed to save the log\n"), false);
+  t.equal(await isReported(failingDisk, 134, "the watchdog expired\n"), false);
+  t.equal(await isReported("damage", 134, assertion), false);
 });
 
 t.test("a node of a cluster gets the stop signal of its image", async (t) => {

@@ -8,6 +8,7 @@ import {
   crashDespite,
   endingOf,
   hitBug,
+  mishandledDisk,
   type ProcessExit,
   processExit,
 } from "../../../interfaces/exits.ts";
@@ -36,6 +37,8 @@ const restartPauseMs = 500;
 const exitGraceMs = 10_000;
 /** A node outside its cluster may exit, but a crash is still a bug. */
 export const outside = "outside";
+/** A node whose disk fails may exit, but some crashes are still bugs. */
+export const failingDisk = "disk fault";
 
 /** One execution of a node's process, from start to exit. */
 type Life = {
@@ -46,6 +49,8 @@ type Life = {
   end?: "kill" | "stop";
   /** Until then, a fault gives the process a reason to exit. */
   mayExitUntilMs: number;
+  /** The same without `failingDisk`: until then, every exit is excused. */
+  mayCrashUntilMs: number;
   hasCrashed?: boolean;
   ended: Promise<void>;
 };
@@ -148,7 +153,7 @@ export function createNodeContainer(
     hasCrashed: () => life?.hasCrashed === true,
     allowExit(cause, isAllowed, hasGrace = (pod.service?.restarts ?? "never") === "never") {
       exitCauses[isAllowed ? "add" : "delete"](cause);
-      if (life) life.mayExitUntilMs = exitDeadline(exitCauses, hasGrace ? life.mayExitUntilMs : 0);
+      if (life) Object.assign(life, deadlinesOf(exitCauses, hasGrace ? life : undefined));
     },
     leave: () =>
       inTurn(async () => {
@@ -168,8 +173,18 @@ function newLife(exitCauses: ReadonlySet<string>, sinceMs: number): Life {
   return {
     startedMs: performance.now(),
     sinceMs,
-    mayExitUntilMs: exitDeadline(exitCauses, 0),
+    ...deadlinesOf(exitCauses),
     ended: Promise.resolve(),
+  };
+}
+
+type Deadlines = Pick<Life, "mayExitUntilMs" | "mayCrashUntilMs">;
+
+function deadlinesOf(causes: ReadonlySet<string>, before?: Deadlines): Deadlines {
+  const others = causes.difference(new Set([failingDisk]));
+  return {
+    mayExitUntilMs: exitDeadline(causes, before?.mayExitUntilMs ?? 0),
+    mayCrashUntilMs: exitDeadline(others, before?.mayCrashUntilMs ?? 0),
   };
 }
 
@@ -281,13 +296,15 @@ async function untilExit(
       readonly StatusCode: number;
     };
     const atNs = now();
-    if (performance.now() < life.mayExitUntilMs) return null;
+    if (performance.now() < life.mayCrashUntilMs) return null;
+    const mayExit = performance.now() < life.mayExitUntilMs;
     const [{ end, sinceMs }, ending] = [life, endingOf(StatusCode)];
     const isKilled = end !== undefined && ending.signal === "SIGKILL";
     const since = Math.max(sinceMs, isKilled ? Date.now() - reportMs : 0) / 1000;
     const log = String(await readContainerLog(container, { tail: linesRead, since }));
     const isOutOfMemory = end === undefined && (await container.inspect()).State.OOMKilled;
     const seen = processExit({ node, atNs, ending, isOutOfMemory, log });
+    if (mayExit && !mishandledDisk(seen)) return null;
     const exit = end ? crashDespite(end, seen) : seen;
     // No restart policy applies to a process that Whitewater has killed.
     if (exit === null || exit.signal !== seen.signal) return exit;
