@@ -45,7 +45,7 @@ export function drawBoot(
     : { ...base, ...(isLarge && withLargeValues(shape, base, largeValueBytes)) };
   // Episodes take twice as long, so they still get a third of the time.
   const isDense = !damages && mayBeDense(shape) && rng.fork("density").chance(4, 5);
-  const denseMs = duration === undefined ? Math.min(loadMs, denseLoadMs) : loadMs;
+  const denseMs = duration === undefined ? denseLoadOf(loadMs) : loadMs;
   const dense = isDense ? drawDense(shape, denseMs, rng.fork("dense")) : undefined;
   if (dense !== undefined)
     return {
@@ -73,6 +73,11 @@ export function drawBoot(
     faults: [...openingOf(table, shape), ...episodes, ...(damages ? [] : ending)],
   };
   return { value: { ...load, nemesis, ...keys }, episodeCount: plots.length };
+}
+
+/** Slow starts make the boots longer. If the dense ones stayed short, episodes would take most of the time. */
+function denseLoadOf(loadMs: number): number {
+  return Math.max(Math.min(loadMs, denseLoadMs), (loadMs * denseLoadMs) / bootLoadMsMin);
 }
 
 /** `base` with the keys and values of a boot that damages a file. */

@@ -7,7 +7,7 @@ import { withinNeeds } from "../../situations/situation.ts";
 import { inject, noService, type Step } from "../../situations/step.ts";
 import { formatDuration } from "../../yaml/units.ts";
 import { type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
-import { movesOf } from "./moves.ts";
+import { movesOf, promiseOf } from "./moves.ts";
 import { entryOf } from "./plot.ts";
 
 /** Many short boots find more than a few long ones, because the first damage often ends a boot. */
@@ -35,17 +35,22 @@ export function drawDense(shape: Shape, loadMs: number, rng: Rng): Mapping | und
   if (all.length === 0) return undefined;
   // Swarm testing: without one kind of fault, the others may do damage that it would have repaired.
   const omitted = rng.chance(1, 2) ? rng.pick(all).fault : undefined;
-  const omitsDisks = rng.chance(3, 4);
+  const diskErrors = all.filter((step) => promiseOf(step) === "disk-errors");
+  const omitsDisks = rng.chance(diskErrors.length > 0 ? 2 : 3, 4);
   const kept = all.filter(({ fault }) => {
     // These give each node a file system of its own, which costs more CPU time than all other faults.
     const { cutsPower, breaksDisk } = traitsOf(fault);
     return fault !== omitted && !(omitsDisks && (cutsPower || breaksDisk));
   });
+  // Disk errors are only two of about fifty moves, and the code that handles them is the least tested.
+  const stressed = diskErrors.filter((step) => kept.includes(step));
+  const pickFault = (): Step =>
+    rng.pick(stressed.length > 0 && rng.chance(1, 4) ? stressed : kept.length > 0 ? kept : all);
   const actions = actionsOf(shape);
   const percent = actions.length === 0 ? 0 : rng.pick([0, 20, 40]);
   const gap = rng.pick(gaps);
   const steps = Array.from({ length: Math.ceil(loadMs / entryMsMin) }, () =>
-    rng.chance(percent, 100) ? rng.pick(actions) : [rng.pick(kept.length > 0 ? kept : all)],
+    rng.chance(percent, 100) ? rng.pick(actions) : [pickFault()],
   );
   const entries = steps
     .flat()

@@ -66,7 +66,7 @@ export function movesOf(shape: Shape): Moves {
 }
 
 /** A slow disk destroys nothing, but it needs the disks that a power loss needs. */
-function promiseOf({ fault, kind }: Step): string {
+export function promiseOf({ fault, kind }: Step): string {
   if (!traitsOf(fault).breaksDisk) return String(fault);
   return kind === "slow" ? "power-loss" : "disk-errors";
 }
