@@ -30,6 +30,15 @@ export type SearchProgress = {
   readonly newTemplates: readonly string[];
   /** The log templates of earlier campaigns that this one has not reached. Absent in files of earlier versions. */
   readonly missedTemplates?: { readonly count: number; readonly first: readonly string[] };
+  /** The errors that clients got in this campaign, rarest first. Absent in files of earlier versions. */
+  readonly errors?: readonly ClientError[];
+};
+
+/** `run` is the folder of the first run that had it. */
+export type ClientError = {
+  readonly template: string;
+  readonly count: number;
+  readonly run: string;
 };
 
 export const searchStart: SearchPoint = {
@@ -43,13 +52,20 @@ function isSearchPoint(value: unknown): value is SearchPoint {
   return Object.keys(searchStart).every((key) => isNumber(fieldsOf(value)[key]));
 }
 
+function isClientError(value: unknown): value is ClientError {
+  const { template, count, run } = fieldsOf(value);
+  return isText(template) && isNumber(count) && isText(run);
+}
+
 export function isSearchProgress(value: unknown): value is SearchProgress {
   const { subject, start, points, bootsMs, newTemplates, missedTemplates } = fieldsOf(value);
+  const { errors = [] } = fieldsOf(value);
   const { count = 0, first = [] } = fieldsOf(missedTemplates);
   const hasPoints = isSearchPoint(start) && isListOf(points, isSearchPoint);
   return (
     isText(subject) &&
     hasPoints &&
+    isListOf(errors, isClientError) &&
     [bootsMs, count].every(isNumber) &&
     [newTemplates, first].every((list) => isListOf(list, isText))
   );
@@ -87,6 +103,7 @@ export function searchInWords(search: SearchProgress): string {
     ...(start.loadMs > 0 ? [totals] : []),
     ...missedInWords(search),
     ...(late === undefined ? [] : [outlookOf(since(late, search))]),
+    ...rareErrorsInWords(search),
   ].join(" ");
 }
 
@@ -95,6 +112,20 @@ function missedInWords({ missedTemplates }: SearchProgress): string[] {
   const examples = first.slice(0, 3).map((template) => `"${printable(template)}"`);
   const missed = `It missed ${plural(count, "log template")} that earlier campaigns reached`;
   return count === 0 ? [] : [`${missed}${count > 3 ? ", such as" : ":"} ${examples.join(", ")}.`];
+}
+
+const [rareCountMax, rareListedMax] = [20, 5];
+
+/** No model forbids an error, so only the user can tell that one such as "no such table" is a bug. */
+function rareErrorsInWords({ errors = [] }: SearchProgress): string[] {
+  const rare = errors.filter(({ count }) => count <= rareCountMax).slice(0, rareListedMax);
+  const list = rare.map(
+    ({ template, count }) => `"${printable(template)}" (${plural(count, "time")})`,
+  );
+  const advice = "If a correct system never gives one of them, declare that response `impossible`.";
+  return rare.length === 0
+    ? []
+    : [`The rarest errors of clients were ${list.join(", ")}. ${advice}`];
 }
 
 /** Fewer episodes without anything new may be chance. */

@@ -1,4 +1,5 @@
 import {
+  type ClientError,
   type SearchPoint,
   type SearchProgress,
   searchStart,
@@ -11,11 +12,12 @@ import type { StoredSearch } from "./stored-search.ts";
 // faults. Situations are the kinds of episode that took effect. Lines are log templates, such as `became leader in term *`. Each
 // point is one sample of these totals, for the report's chart.
 
-const [pointsMax, templatesListedMax, situationsMax] = [200, 50, 20_000];
+const [pointsMax, templatesListedMax, situationsMax, errorsMax] = [200, 50, 20_000, 200];
 
 /** What a boot or a shard has added to a search. */
 type Gain = Pick<Required<SearchPoint>, "loadMs" | "episodes" | "effective"> &
-  StoredSearch["knowledge"] & { readonly bootsMs: number };
+  StoredSearch["knowledge"] &
+  Pick<SearchProgress, "bootsMs" | "errors">;
 
 export function extendSearch(search: StoredSearch, gain: Gain): StoredSearch {
   const { progress, knowledge: before } = search;
@@ -43,8 +45,17 @@ export function extendSearch(search: StoredSearch, gain: Gain): StoredSearch {
     newTemplates: [...fresh, ...progress.newTemplates].slice(0, templatesListedMax),
     // The first templates were the easiest to reach, so their absence says the most.
     missedTemplates: { count: missed.length, first: missed.slice(0, templatesListedMax) },
+    errors: sumErrors([...(progress.errors ?? []), ...(gain.errors ?? [])]),
   };
   return { ...search, progress: next, knowledge, missed };
+}
+
+/** A common error must stay in the list, or it would pass for a rare one when it comes again. So a full list takes no new one. */
+function sumErrors(errors: readonly ClientError[]): ClientError[] {
+  return groupBy(errors, ({ template }) => template)
+    .slice(0, errorsMax)
+    .map((alike) => ({ ...alike[0], count: alike.reduce((sum, { count }) => sum + count, 0) }))
+    .sort((one, other) => one.count - other.count);
 }
 
 /** One search for each system, as if its shards had run one after another. */
@@ -57,7 +68,7 @@ export function mergeSearches(ofShards: readonly StoredSearch[]): StoredSearch[]
 }
 
 function gainOf({ progress, knowledge, missed }: StoredSearch): Gain {
-  const { start, points, bootsMs } = progress;
+  const { start, points, bootsMs, errors = [] } = progress;
   const [end, unreached] = [points.at(-1) ?? start, new Set(missed)];
   return {
     loadMs: end.loadMs - start.loadMs,
@@ -66,6 +77,7 @@ function gainOf({ progress, knowledge, missed }: StoredSearch): Gain {
     situations: knowledge.situations,
     lines: knowledge.lines.filter((line) => !unreached.has(line)),
     bootsMs,
+    errors,
   };
 }
 

@@ -48,7 +48,11 @@ export async function readSearches(
 function continued({ progress, ...others }: StoredSearch): StoredSearch {
   const start = progress.points.at(-1) ?? progress.start;
   const missed = others.knowledge.lines;
-  return { ...others, missed, progress: { ...progress, start, bootsMs: 0, newTemplates: [] } };
+  return {
+    ...others,
+    missed,
+    progress: { ...progress, start, bootsMs: 0, newTemplates: [], errors: [] },
+  };
 }
 
 /** Some files pair each name with details that no search uses. */

@@ -42,7 +42,12 @@ async function runSearch(name: string, templates: readonly string[], budgetMs = 
       const episode = { situation: `${at + 1}. kill leader`, isTested: true };
       writeFileSync(
         join(folder, "runs/episodes.json"),
-        JSON.stringify({ loadMs: 100_000, episodes: [episode], logTemplates: [template] }),
+        JSON.stringify({
+          loadMs: 100_000,
+          episodes: [episode],
+          logTemplates: [template],
+          errors: { timeout: 15, [template]: 1 },
+        }),
       );
       const cell = {
         workload: "search",
@@ -116,4 +121,14 @@ t.test("a state whose names have details is read too", async (t) => {
 
   t.same(notes, []);
   t.same(result.searches?.[0]?.newTemplates, ["left"]);
+});
+
+t.test("the summary names the rare errors of this campaign's clients", async (t) => {
+  await runSearch("errors-1", ["no such table"]);
+  const { result } = await runSearch("errors-2", ["no leader", "malformed", "no leader"]);
+
+  t.match(searchesInWords(result), [
+    'The rarest errors of clients were "malformed" (1 time), "no leader" (2 times). If a correct',
+  ]);
+  t.same(result.searches?.[0]?.errors?.at(-1), { template: "timeout", count: 45, run: "runs" });
 });

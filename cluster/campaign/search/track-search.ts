@@ -52,9 +52,10 @@ export async function trackSearches(means: Means, record: CampaignRecord): Promi
     const startedMs = record.spentMs();
     const executed = await execute(means.elsewhere ? cell : withLength(cell, loadMs));
     const { runDir } = executed.run;
-    const seen = runDir === null ? null : await readEpisodes(join(folder, runDir));
+    if (runDir === null) return executed;
+    const seen = await readEpisodes(join(folder, runDir));
     if (seen === null) return executed;
-    searches.set(subject, afterBoot(current(), seen, record.spentMs() - startedMs));
+    searches.set(subject, afterBoot(current(), seen, runDir, record.spentMs() - startedMs));
     const all = [...searches.values()];
     written = written.then(() => writeSearches(folder, all)).catch(means.onError);
     await written;
@@ -77,14 +78,16 @@ function loadMsOf(overheadMs: number, leftMs: number): number {
 
 function afterBoot(
   search: StoredSearch,
-  { loadMs, episodes, logTemplates: lines }: BootSeen,
+  { loadMs, episodes, logTemplates: lines, errors: counted = {} }: BootSeen,
+  run: string,
   bootsMs: number,
 ): StoredSearch {
   const situations = episodes.flatMap(({ situation, isTested }) =>
     isTested ? unnumbered(situation) : [],
   );
   const counts = { episodes: episodes.length, effective: situations.length };
-  const extended = extendSearch(search, { loadMs, bootsMs, ...counts, situations, lines });
+  const errors = Object.entries(counted).map(([template, count]) => ({ template, count, run }));
+  const extended = extendSearch(search, { loadMs, bootsMs, ...counts, situations, lines, errors });
   // A boot that lost its cluster waited out every limit, which says little about the next one.
   const mostMs = 1.5 * search.overheadMs || Infinity;
   return { ...extended, overheadMs: Math.min(mostMs, Math.max(0, bootsMs - loadMs)) };

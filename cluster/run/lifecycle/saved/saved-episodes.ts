@@ -1,8 +1,10 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { isServed } from "porcupine-ts/internal";
 import { isMap, isSeq, parseDocument } from "yaml";
 import type { ClaimRun } from "../../verdict/claims/family.ts";
 import { begunEpisodes } from "../../verdict/claims/situations.ts";
+import { countErrors } from "../watch/log-templates.ts";
 
 // A search runs short sequences of faults, called episodes, on one start of the system, called a boot. Each boot is one run. It
 // saves its episodes and the patterns of its log lines, from which the campaign measures the search's progress.
@@ -15,6 +17,8 @@ export type BootSeen = {
   readonly loadMs: number;
   readonly episodes: ReturnType<typeof begunEpisodes>;
   readonly logTemplates: readonly string[];
+  /** How often clients got each error, by its template. Absent in the runs of earlier versions. */
+  readonly errors?: Readonly<Record<string, number>>;
 };
 
 /** Saves what a boot reached for the campaign. The run's workload keeps the episodes that began, so that a slower repeat runs them all. */
@@ -25,9 +29,14 @@ export async function saveEpisodes(runDir: string, run: ClaimRun): Promise<void>
   const loadMs = Math.round(
     Math.max(0, ...run.load.records.map(({ healDueAt }) => healDueAt ?? 0)) / 1e6,
   );
+  const errors = countErrors(
+    run.timeline.exchanges.flatMap(({ end }) =>
+      end?.error && !isServed(end) ? String(end.error) : [],
+    ),
+  );
   await writeFile(
     join(runDir, fileName),
-    JSON.stringify({ loadMs, episodes: seen, logTemplates } satisfies BootSeen),
+    JSON.stringify({ loadMs, episodes: seen, logTemplates, errors } satisfies BootSeen),
   );
   const file = join(runDir, "workload.yaml");
   const workload = parseDocument(await readFile(file, "utf8"));

@@ -1,5 +1,5 @@
 import t from "tap";
-import { LogTemplates } from "./log-templates.ts";
+import { countErrors, LogTemplates } from "./log-templates.ts";
 
 const lines: readonly [line: string, template: string][] = [
   ["12.500000 became leader in term 3", "became leader in term *"],
@@ -33,3 +33,16 @@ t.test(
     );
   },
 );
+
+t.test("errors that differ only in numbers count together, and show no password", async (t) => {
+  const errors = [
+    "503 no leader in term 4",
+    "503 no leader in term 5",
+    "login failed: password=swordfish",
+  ];
+  const counts = countErrors(errors);
+
+  t.equal(counts["no leader in term *"], 2);
+  t.equal(Object.keys(counts).length, 2);
+  t.notMatch(JSON.stringify(counts), "swordfish");
+});

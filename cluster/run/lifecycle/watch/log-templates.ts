@@ -1,3 +1,4 @@
+import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { redactFile } from "../../../systems/archive/redact.ts";
 
 /** A log with random words would have no end of them. */
@@ -21,6 +22,21 @@ function templateOf(line: string): string | null {
   return /\p{L}{3}/u.test(template) ? template : null;
 }
 
+/** How often each of these errors of clients occurs, by its template. */
+export function countErrors(errors: readonly string[]): Record<string, number> {
+  const counts = new Map<string, number>();
+  for (const [template, [first = "", ...others]] of Map.groupBy(errors, templateOf)) {
+    const masked = template && maskedTemplateOf(hideSecrets(first));
+    if (masked) counts.set(masked, (counts.get(masked) ?? 0) + 1 + others.length);
+  }
+  return Object.fromEntries([...counts].slice(0, templatesMax));
+}
+
+/** Templates are published with the campaign, so they must not have a password that no file declares. */
+function maskedTemplateOf(line: string): string | null {
+  return templateOf(redactFile("", line.slice(0, lineCharsMax)));
+}
+
 /** Collects the templates of a run's log lines. New templates show that a search still reaches new behaviour. */
 export class LogTemplates {
   readonly #masked = new Map<string, string | null>();
@@ -29,8 +45,7 @@ export class LogTemplates {
     const template = templateOf(line);
     if (template === null || this.#masked.has(template) || this.#masked.size >= templatesMax)
       return;
-    // Templates are published with the campaign, so they must not have a password that no file declares.
-    this.#masked.set(template, templateOf(redactFile("", line.slice(0, lineCharsMax))));
+    this.#masked.set(template, maskedTemplateOf(line));
   };
 
   list(): string[] {

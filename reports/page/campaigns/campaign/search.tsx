@@ -27,6 +27,12 @@ export function SearchSection({ searches }: { searches: readonly SearchProgress[
             all={search.newTemplates}
           />
           <Templates
+            title="The errors of clients, rarest first, each with its first run"
+            all={(search.errors ?? []).map(
+              ({ template, count, run }) => `${formatCount(count)} × ${template} (${run})`,
+            )}
+          />
+          <Templates
             title="Log templates that earlier campaigns reached and this one missed, oldest first"
             all={search.missedTemplates?.first ?? []}
           />
