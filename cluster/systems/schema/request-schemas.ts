@@ -153,7 +153,7 @@ const requestKeys = {
   ),
   value: key(
     text,
-    "An expression that extracts the result from the response, such as the value of a read.",
+    "An expression that extracts the result from the response, such as the value of a read. If a successful operation has no result, the history records its arguments instead.",
   ),
   shard: key(text, "An expression for the shard that served a successful operation."),
   impossible: key(
