@@ -195,7 +195,11 @@ function openIn(comparison: Comparison, { exploration, end }: ExplorationRun): O
     ...outages.map((one) => occurrenceOf("unconfirmed", describeSuspicion(one), one.trial)),
     ...counted("a request got no response", hung.length > 1 ? hung : [], advice),
     ...(lost
-      ? counted(lost, tests, "Check that read after a single request")
+      ? counted(
+          lost,
+          tests,
+          "Check that read after a single request. If it is a list that keeps only some items, give it `required: false`",
+        )
       : counted(lack, open)),
   ];
 }

@@ -10,15 +10,13 @@ t.test("10,000 generated applications get no wrong verdict", { timeout: 0 }, asy
   for (const wrong of [
     "legal: invalid",
     "legal: server error",
+    "legal: unknown",
+    "legal: vacuous",
     "failing: invalid",
     "failing: valid",
     "exposed: valid",
   ])
     t.same(outcomes[wrong], undefined, wrong);
-  t.ok(
-    [outcomes["legal: unknown"] ?? [], outcomes["legal: vacuous"] ?? []].flat().length < 700,
-    "only some of the applications with an indexing job are undecided",
-  );
 });
 
 t.test("faults find each planted bug, and nothing else", { timeout: 0 }, async (t) => {

@@ -1,5 +1,5 @@
 import { type CheckResult, checkers, type Op } from "porcupine-ts";
-import type { ExplorationStats } from "porcupine-ts/internal";
+import { changeOf, type ExplorationStats } from "porcupine-ts/internal";
 import type { Test } from "tap";
 import { Interpreter, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
@@ -13,6 +13,8 @@ import { readKeys } from "../../../systems/testing/web-application.ts";
 import { type ExploreOptions, explore } from "../stage/explore.ts";
 import { choices, drainMs, ExploredApplication, type Shape } from "./application.ts";
 import { hasServerError, isLegal, type Write, writes } from "./model.ts";
+
+type TrialResult = NonNullable<ExplorationStats["results"]>[number];
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
@@ -105,17 +107,35 @@ export function exploreVirtually(
   return { ops, result: checkers["trials"]?.check(ops, {}, budget) as CheckResult };
 }
 
-/** The seeds of each outcome, such as `legal: valid`. Server errors have their own words, so that they cannot stand in for a state. */
+/** Whether the shape of a correct application causes this undecided result, which no snapshot can tell from damage. */
+function isAmbiguous({ list, index, work }: Shape, { code, text }: TrialResult): boolean {
+  // The read has `${page}`, so the items beyond the end of a truncated list look erased.
+  if (code === "not-compared")
+    return (list === "latest" || list === "oldest") && text.startsWith("GET /docs?page=");
+  if (code !== "unclear-state") return false;
+  // Without `drained`, the late work of one trial changes a shared number during the next.
+  if (text.includes(changeOf("GET /docs?page="))) return work === "background";
+  return index !== "" && text.includes("body.index");
+}
+
+/**
+ * The seeds of each outcome, such as `legal: valid`. Server errors have their own words, so that they cannot stand in for a state.
+ * A legal application is `ambiguous` instead of `unknown` if its shape explains all its undecided results.
+ */
 export function survey(system: System, first: number, last: number): Record<string, number[]> {
   const seeds: Record<string, number[]> = {};
   for (let seed = first; seed <= last; seed++) {
-    const { isExposed, isFailing, result } = exploreGenerated(system, seed);
+    const { shape, isExposed, isFailing, result } = exploreGenerated(system, seed);
     const { results = [] } = result.stats as ExplorationStats;
     const codes = new Set(
       results.flatMap(({ outcome, code }) => (outcome === "finding" ? code : [])),
     );
     const verdict = [...codes].join() === "server-error" ? "server error" : result.verdict;
-    const outcome = `${isExposed ? "exposed" : isFailing ? "failing" : "legal"}: ${verdict}`;
+    const truth = isExposed ? "exposed" : isFailing ? "failing" : "legal";
+    const undecided = results.filter(({ outcome }) => outcome === "undecided");
+    const isExplained = undecided[0] && undecided.every((one) => isAmbiguous(shape, one));
+    const found = `${truth}: ${verdict}`;
+    const outcome = found === "legal: unknown" && isExplained ? "legal: ambiguous" : found;
     seeds[outcome] = [...(seeds[outcome] ?? []), seed];
   }
   return seeds;
