@@ -3,6 +3,7 @@ import { checkedLines } from "../history/nemesis-lines.ts";
 import type { IsIgnored } from "./compare/compare-states.ts";
 import { type LearnedControls, learn, type ObservedTrial, type Order } from "./compare/controls.ts";
 import { type Difference, differences } from "./compare/differences.ts";
+import { type SortedControls, sortControls } from "./compare/undone-controls.ts";
 import { isVariation, shape } from "./compare/variation.ts";
 import { type Comparison, compareTrials } from "./decide/compare-trials.ts";
 import { pairContextOf } from "./decide/rule-context.ts";
@@ -158,15 +159,16 @@ export class Exploration {
     return undefined;
   }
 
-  compare(pair: PlannedPair): Comparison {
-    const learned = this.#learn(pair);
+  compare(pair: PlannedPair): Comparison & Pick<SortedControls, "needed"> {
+    const { undone, needed, ...learned } = this.#learn(pair);
     const pairContext = pairContextOf({
       pair,
       plan: this.plan,
       learned,
       isIgnored: this.ignoredIn(pair),
     });
-    return compareTrials(this.#observed(pair, false), pairContext);
+    const tests = [...undone, ...this.#observed(pair, false)].sort((a, b) => a.id - b.id);
+    return { ...compareTrials(tests, pairContext), needed };
   }
 
   /** Whether a place, or one around it, varies without any race. */
@@ -222,8 +224,9 @@ export class Exploration {
     return differences(state, after.state).filter((one) => !isIgnored(one));
   }
 
-  #learn(pair: PlannedPair): LearnedControls {
-    const learned = learn(this.#observed(pair, true));
+  #learn(pair: PlannedPair): LearnedControls & Omit<SortedControls, "legal"> {
+    const { legal, ...others } = sortControls(this.#observed(pair, true), pair);
+    const learned = learn(legal);
     this.#varying.set(pair.name, learned.varying);
     for (const [field, { read, path }] of learned.fields) {
       if (learned.varying.get(field)?.has(shape)) continue;
@@ -231,7 +234,7 @@ export class Exploration {
       const isEffect = learned.controls.some(({ reads }) => reads[read]?.promisedBy);
       if (isEffect && path.at(-1)?.startsWith("[id ")) this.#needless.add(changeOf(read));
     }
-    return learned;
+    return { ...learned, ...others };
   }
 
   #observed({ name }: PlannedPair, isControl: boolean): ObservedTrial[] {

@@ -72,6 +72,8 @@ export type Schedule = {
   readonly order: string;
   /** Each starts this long after the one before. */
   readonly offsetMs?: number;
+  /** The second starts once the background work of the first has had time to end. */
+  readonly isAfterWork?: true;
   /** All actors use the same replica. Otherwise each has its own, if there are enough. */
   readonly isOnOneReplica?: boolean;
   readonly hold?: Hold;
@@ -142,6 +144,8 @@ export type TrialLine = {
   readonly failure?: string;
   /** In a forced order: the call that followed the other actor's writes, and may so have relied on older data. */
   readonly lateCall?: { readonly f: string; readonly call: string };
+  /** With `isAfterWork`: the call with which that work wrote where the second actor writes. */
+  readonly lateWrite?: string;
 };
 
 /** One call among those of an actor. */
@@ -309,6 +313,8 @@ export type Trial = TrialLine &
     readonly seenAtMs: Readonly<Record<string, number>>;
     /** The last trial that killed a service between this one and its snapshot. */
     readonly laterKill?: number;
+    /** It was sent as a control, but the background work of its first request has undone the second. */
+    readonly isUndone?: true;
   };
 
 /** The read that stands for what the acknowledged call of a sweep returned. */

@@ -130,10 +130,13 @@ function wrongStates(
     const countOf = ({ trial }: Deviation) =>
       all.filter((one) => orderOf(one.trial) === orderOf(trial)).length;
     // An order that has recurred is the best to replay.
-    const [deviation = all[0]] = all
+    const [forced = all[0]] = all
       .filter((one) => one.trial.trace && fieldOf(one.differences[0]) === field)
       .sort((a, b) => countOf(b) - countOf(a));
-    const [cause = deviation] = all.toSorted((a, b) => weightOf(b) - weightOf(a));
+    const [likeliest = forced] = all.toSorted((a, b) => weightOf(b) - weightOf(a));
+    // If the damage needs no overlap of the requests, a forced order would blame the wrong call.
+    const undone = all.find(({ trial }) => trial.isUndone);
+    const [deviation, cause] = [undone ?? forced, undone ?? likeliest];
     const { trial, results } = deviation;
     // Baselines have the name of the first result, but a repeated effect is the worse symptom.
     const [{ name }, damage] = [results[0], damageOf(results[0].difference)];

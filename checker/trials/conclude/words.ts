@@ -91,7 +91,14 @@ export function describePair(
 export function describeCause(trial: Trial, exploration: Exploration): string {
   const pair = exploration.plan.pairs.find(({ name }) => name === trial.pair) as PlannedPair;
   const fault = exploration.faultOf(trial);
-  return fault ? describeFault(fault, pair) : describePair(pair);
+  if (fault) return describeFault(fault, pair);
+  return trial.isUndone ? describeUndone(trial, pair) : describePair(pair);
+}
+
+function describeUndone({ calls, lateWrite }: Trial, pair: PlannedPair): string {
+  const [first, last] = calls.map(({ slot }) => actorName(pair, slot));
+  const work = lateWrite ? `its late write ${lateWrite}` : "the end of its background work";
+  return `${last} ran after the response to ${first}, and before ${work}`;
 }
 
 export function describeOrder({ calls }: Trial, pair: PlannedPair): string {

@@ -6,6 +6,7 @@ import type { PlannedPair, TrialLine } from "porcupine-ts/internal";
 import { describePair, orderName, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { Rng } from "../../interfaces/utilities/rng.ts";
+import { awaitingWork } from "./calls/await-work.ts";
 import { ForcedOrders } from "./calls/forced-orders.ts";
 import type { Profiler } from "./calls/profiler.ts";
 import { inConflict } from "./plan/conflicts.ts";
@@ -62,7 +63,10 @@ export class Race implements Tester {
       pair,
       open: [],
       scenarios: () => casts.scenariosOf(pair),
-      conductOf: (action) => this.#forced?.conductOf(action),
+      conductOf: (action) =>
+        action.isAfterWork
+          ? awaitingWork(pair, action.order, runner, profiler)
+          : this.#forced?.conductOf(action),
     };
     this.#shared = shared;
     this.#forced = profiler && new ForcedOrders(this.group, runner, profiler);
@@ -157,7 +161,7 @@ export class Race implements Tester {
     const { group } = this;
     while (group.scenario && !runner.mustStop()) {
       const comparison = runner.seen.compare(group.pair);
-      const { deviations, lacking, recurring, learned } = comparison;
+      const { deviations, lacking, recurring, learned, needed } = comparison;
       this.#hasTests = comparison.tests.length > 0;
       for (const [f, effect] of runner.seen.effectsIn(comparison))
         hasEffect.set(f, hasEffect.get(f) || effect.length > 0);
@@ -166,11 +170,18 @@ export class Race implements Tester {
           `${describePair(group.pair)}: a difference recurs, and is a finding if it lasts`,
         );
       this.#hasRecurred = recurring.length > 0;
-      const wanted = lacking.filter((order) => this.#mayRepeat(`control ${order}`, controlsMax));
+      const wanted = (needed[0] ? needed : lacking.map(controlOf)).filter(({ order }) =>
+        this.#mayRepeat(`control ${order}`, controlsMax),
+      );
       if (wanted.length > 0) {
         // Settled trials are not read again. A new control of an old order shows what has changed since, such as a list's total.
         const old = group.open.length === 0 ? [...learned.orders.keys()].slice(0, 1) : [];
-        yield* runner.batch(group, [], [...wanted, ...old].map(controlOf));
+        const controls = [...wanted, ...old.map(controlOf)];
+        yield* runner.batch(
+          group,
+          [],
+          controls.map((one) => ({ ...one, isControl: true })),
+        );
         continue;
       }
       // Next to a finding, only another kind of damage needs to recur.

@@ -34,7 +34,7 @@ export type Conduct = (
 /** `hold` is that of the schedule, with the calls that were blocked. */
 export type Conducted = Pick<
   TrialLine,
-  "trace" | "miss" | "lateCall" | "failure" | "isBetweenCommits"
+  "trace" | "miss" | "lateCall" | "lateWrite" | "failure" | "isBetweenCommits"
 > &
   Pick<Schedule, "hold"> & { readonly sent: readonly Sent[] };
 

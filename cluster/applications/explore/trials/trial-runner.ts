@@ -305,11 +305,11 @@ export class TrialRunner {
 
   /** The open trials of each race or fault with a difference. Without it, the others would count as evidence that all is well. */
   #differing({ pair, open }: Group): number[] {
-    const tests = open.flatMap(({ line }) => (line.isControl ? [] : line));
     const { deviations } = this.seen.compare(pair);
-    const causes = tests
-      .filter(({ id }) => deviations.some(({ trial }) => trial.id === id))
-      .map(causeOf);
+    const differs = ({ id }: TrialLine) => deviations.some(({ trial }) => trial.id === id);
+    // A control that a late write has undone counts as a test.
+    const tests = open.flatMap(({ line }) => (line.isControl && !differs(line) ? [] : line));
+    const causes = tests.filter(differs).map(causeOf);
     return tests.flatMap((line) => (causes.includes(causeOf(line)) ? line.id : []));
   }
 

@@ -1,0 +1,53 @@
+// A control that lets the background work of its first request end before it sends the second. It shows whether that work undoes
+// the second request in the usual controls, which do not wait (`checker/trials/compare/undone-controls.ts`).
+import type { PlannedPair } from "porcupine-ts/internal";
+import { sleep } from "../../../../nemesis/actor/interpreter.ts";
+import { labelOf, type SeenCall } from "../../../interfaces/named-calls.ts";
+import { Deadline } from "../../../interfaces/utilities/deadline.ts";
+import { changesData, isCommit, usesWritesOf } from "../plan/conflicts.ts";
+import type { Conduct } from "../trials/send-trials.ts";
+import type { TrialRunner } from "../trials/trial-runner.ts";
+import { markedIn } from "./call-watch.ts";
+import type { Profiler } from "./profiler.ts";
+import { waitsMs } from "./waits.ts";
+
+export function awaitingWork(
+  pair: PlannedPair,
+  order: string,
+  runner: TrialRunner,
+  profiler: Profiler | undefined,
+): Conduct {
+  const { clock, drain, drainMs, onProgress } = runner.options;
+  const [first = 0, last = 0] = [...order].map(Number);
+  const [f = "", other = ""] = [pair.operations[first], pair.operations[last]];
+  // No call announces a timer, so a quiet proxy does not end the wait. `drained` may not know the timer either.
+  const waitMs = drain ? Math.min(drainMs, waitsMs.work) : drainMs;
+  return function* (send, marks) {
+    onProgress(
+      `${pair.name}: waiting ${waitMs / 1000}s to see whether background work of ${f} undoes ${other}`,
+    );
+    const sent = yield* send(first);
+    yield* profiler?.watch.take() ?? [];
+    const later: SeenCall[] = [];
+    for (const wait = new Deadline(clock, waitMs); !wait.isDue() && !runner.mustStop();) {
+      yield* sleep(waitsMs.soon);
+      if (profiler) later.push(...(yield* profiler.watch.take()));
+    }
+    yield* runner.drain();
+    const call = overwriteIn(later, profiler?.usualCalls(other) ?? [], marks);
+    const lateWrite = call && `${labelOf(call)} (${call.caller} → ${call.callee})`;
+    return { sent: [sent, yield* send(last)], ...(lateWrite && { lateWrite }) };
+  };
+}
+
+/** The last write to a table or key that the other request writes. One without a value of the trial may belong to an earlier trial. */
+function overwriteIn(
+  later: readonly SeenCall[],
+  others: readonly SeenCall[],
+  marks: readonly string[],
+): SeenCall | undefined {
+  const writes = later.filter(
+    (call) => changesData(call) && !isCommit(call) && usesWritesOf(call, others),
+  );
+  return writes.findLast((call) => markedIn(call, marks) === "request") ?? writes.at(-1);
+}
