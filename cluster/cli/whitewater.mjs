@@ -9,8 +9,11 @@ if (Number.parseInt(process.versions.node, 10) < 26) {
   );
   process.exit(69);
 }
-// Parsing the bundles is the largest part of a short command. Node keeps the result in the temporary folder, as it does for npm.
-process.getBuiltinModule("node:module").enableCompileCache();
+// Parsing the bundles is the largest part of a short command, so Node keeps the result. Its default place is the shared temporary
+// folder, where another user could plant code for root to run.
+const caches = process.env.XDG_CACHE_HOME || (process.env.HOME && `${process.env.HOME}/.cache`);
+if (caches)
+  process.getBuiltinModule("node:module").enableCompileCache(`${caches}/whitewater/compiled`);
 if (existsSync(new URL("../tools/build/build.mjs", import.meta.url))) {
   const { buildIfStale } = await import("../tools/build/build.mjs");
   try {
