@@ -52,6 +52,8 @@ export type ContainerSettings = {
   readonly health?: HealthCheck;
   /** Whether PID 1 is a small init process that forwards signals and reaps zombies. */
   readonly hasInit?: boolean;
+  /** Asks for such a process, unless the image has an entrypoint of its own, which may have to be PID 1. */
+  readonly prefersInit?: true;
 };
 
 /** How a node of an application is stopped and restarted. Null stands for the image's value or Docker's default. */

@@ -260,6 +260,7 @@ export class Converter {
       const text = commandText === null ? null : String(commandText(values));
       return {
         command: text === null ? null : isScript ? { script: text } : splitWords(text),
+        prefersInit: true,
         user: user ?? null,
         env: filledTexts(envTexts, values),
         files: mapValues(contents, (content) => content(values)),

@@ -72,6 +72,7 @@ t.test("a system file describes containers and requests", async (t) => {
   const container = containersOf(system).containerOf(place);
   const cluster = "n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380";
   t.same(container.command, ["etcd", "--name", "n2", "--initial-cluster", cluster]);
+  t.equal(container.prefersInit, true);
   t.same(containersOf(system).images, [
     { name: "quay.io/coreos/etcd:v3.5.17" },
     { packages: ["etcd-server"] },

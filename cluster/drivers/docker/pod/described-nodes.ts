@@ -46,13 +46,19 @@ export function describedNodes(
 ): Pick<PodSoftware, "create" | "recreate"> {
   const lineages = new Map<NodeName, Lineage>();
 
-  function create(lineage: Lineage, version: string, previous?: NodeContainer): Promise<Container> {
+  async function create(
+    lineage: Lineage,
+    version: string,
+    previous?: NodeContainer,
+  ): Promise<Container> {
     const { plan, holder, dataVolume } = lineage;
     const described = memberOf(lineage.versions, version);
     const { id, platform } = imageOf(images, holder.node, version);
     const files = createHash("sha256");
     for (const [path, bytes] of Object.entries(described.files)) files.update(path).update(bytes);
     const changed = previous === undefined ? described : withoutKeptFiles(described, previous);
+    // A node that shares its holder's processes has the holder's init.
+    const getsInit = !plan.sharesProcesses && (await takesInit(engine, id, described));
     lineage.count += 1;
     return createDescribed(engine, plan, {
       name: lineage.count === 1 ? holder.node : `${holder.node}-${lineage.count}`,
@@ -68,6 +74,7 @@ export function describedNodes(
       network: {
         HostConfig: {
           NetworkMode: `container:${holder.containerId}`,
+          ...(getsInit && { Init: true }),
           ...(plan.sharesProcesses && { PidMode: `container:${holder.containerId}` }),
         },
       },
@@ -151,4 +158,16 @@ async function describeVersions(
     return [name, kept] as const;
   });
   return new Map(await Promise.all(described));
+}
+
+/** PID 1 ignores the signals that it sends to itself, so a store that aborts could hang instead of exiting. */
+async function takesInit(
+  engine: Engine,
+  image: string,
+  { prefersInit, command }: NodeContainer,
+): Promise<boolean> {
+  if (!prefersInit || command === null) return false;
+  return (
+    "script" in command || !(await engine.getImage(image).inspect()).Config?.Entrypoint?.length
+  );
 }

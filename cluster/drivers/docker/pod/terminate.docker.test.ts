@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { dockerDriver } from "../docker-driver.ts";
@@ -51,5 +52,22 @@ t.test(
     await settled((done) => control.start("n1", done));
     while ((await logged()).split("up\n").length < 3);
     t.same(cluster.unexpectedExits(), []);
+  },
+);
+
+t.test(
+  "a node that aborts itself exits, which PID 1 would not",
+  await requireDocker(),
+  async (t) => {
+    const command = ["sh", "-c", "sleep 1; kill -ABRT $$; exit 5"];
+    const containerOf = () => ({ command, prefersInit: true, user: null, env: {}, files: {} });
+    const deployment = { ...options.deployment, containerOf, isRestarted: false };
+    const cluster = await dockerDriver().boot({ ...options, deployment } as BootOptions);
+    t.teardown(() => cluster.down());
+
+    const exits = [];
+    while (exits.push(...cluster.unexpectedExits()) === 0) await sleep(100);
+
+    t.equal(exits[0]?.signal, "SIGABRT");
   },
 );
