@@ -22,7 +22,7 @@ export const commandGroups: Readonly<Record<string, readonly CommandEntry[]>> = 
     {
       call: "init <what> [file]",
       description: "create a workload, system file, campaign or CI configuration from a template",
-      manual: "tutorials/first-workload.md",
+      manual: "reference/commands.md",
       load: async () => (await import("./commands/init.ts")).declareInit,
     },
     {

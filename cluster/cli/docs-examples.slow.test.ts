@@ -17,7 +17,7 @@ for (const [page, expected] of Object.entries({
   "README.md": [0],
   "cluster/docs/tutorials/nightly-campaign.md": [0, 0, 0],
   "cluster/docs/tutorials/read-a-report.md": [1, 1, 0],
-  "cluster/docs/workloads/histories.md": [1, 1, 0, 0, 0],
+  "cluster/docs/workloads/histories.md": [1, 1, 0, 0],
 })) {
   t.test(`the commands of ${page} exit as the page says`, async (t) => {
     const ends = await Array.fromAsync(runExamples(page, join(folder, page), runFolder));

@@ -34,9 +34,10 @@ t.test("an unknown code is bad input, with a suggestion", async (t) => {
   t.match(stderr, "Did you mean stale-read?");
 });
 
-t.test("every claim of a run is explained", async (t) => {
+t.test("every claim and check of a run is explained", async (t) => {
   const args = "run quickstart --driver sim --seed 1 --out run --json".split(" ");
-  const { claims } = JSON.parse((await callCliIn(t.testdir(), ...args)).stdout);
+  const { claims, checks } = JSON.parse((await callCliIn(t.testdir(), ...args)).stdout);
   t.ok(claims.length > 10);
   for (const { id } of claims) t.match((await explain(id))[0], /^claim /, id);
+  for (const { checker } of checks) t.match((await explain(checker)).join(), /check/, checker);
 });

@@ -44,7 +44,7 @@ export function writtenText(page: string): string {
 
 /** Commands that need Docker, Redis, or the user's own code or history, or that run until they are stopped. */
 const needsMore =
-  /^(serve|clean|worker|bisect|doctor|lab |run workload\.yaml$)|system\.yaml|check store\/|--queue/;
+  /^(serve|clean|worker|bisect|doctor|lab |run workload\.yaml$)|system\.yaml|check store\/|--elle|--queue/;
 
 export function blocksOf(page: string, which: "all" | "written" = "all"): Block[] {
   const blocks = [...(which === "all" ? read(page) : writtenText(page)).matchAll(fence)];
@@ -81,9 +81,9 @@ export async function* runExamples(
   writeExamples(page, folder);
   const script = blocksOf(page).flatMap(({ language, text }) => (language === "sh" ? text : []));
   for (const [, command = ""] of script.join("").matchAll(/^npx whitewater (.*?)( +#.*)?$/gm)) {
-    if (needsMore.test(command)) continue;
+    if (needsMore.test(command) || command === "init system --from etcd") continue;
     const args = command
-      .replace(/ --open| --driver \w+/g, "")
+      .replace(/ --open| --driver \w+| > .*/g, "")
       .replace(/^(run|campaign) .*/, "$& --driver sim")
       .replace(/^campaign campaign\.yaml (?!.*--seeds)/, "$&--seeds 1..2 ")
       .replace(/1\.\.\d\d+/, "1..3")

@@ -9,6 +9,7 @@ import {
 import { classes } from "../../../../reports/explanation/anomaly-classes.ts";
 import { situationMeanings } from "../../../../workloads/src/situations/meanings.ts";
 import { claimMeanings } from "./claims.ts";
+import { runCheckMeanings } from "./run-checks.ts";
 
 // The codes that messages, reports and JSON results use. `whitewater explain` and the manual's page of codes both show them.
 
@@ -61,6 +62,7 @@ export const codeGroups: Readonly<Record<string, readonly Code[]>> = {
     meaning: `${row.meaning}. ${outcomes[row.outcome]}. Example: ${row.example} What to do: ${row.advice}.`,
   })),
   "undecided exploration": codesOf(reasonsForUnknown),
+  "automatic check": codesOf(runCheckMeanings),
   claim: codesOf(claimMeanings),
   situation: codesOf(situationMeanings),
 };
