@@ -109,16 +109,18 @@ export function hitBug({ report, isPanic }: Exit): boolean {
 }
 
 const storageError =
-  /\b(?:ENOSPC|EDQUOT|EROFS|EIO)\b|no space left|disk (?:is )?full|\bI\/?O ?(?:error|exception)|input\/output error|read-only file ?system/i;
+  /\b(?:ENOSPC|EDQUOT|EROFS|EIO)\b|\b(?:errno|(?:os|system) error(?: number)?)\W{1,3}(?:5|28|30|122)\b|no space left|disk (?:is )?full|\bI\/?O ?(?:error|exception)|input\/output error|read-only file ?system/i;
 
 /**
  * Whether a crash is a bug even if the disk is failing. A store may give up at a failed write, also with a panic or an abort. But
- * a failed assertion or a segmentation fault that names no such error shows that the store mishandled it.
+ * a failed assertion or a segmentation fault that names no such error, in its report or just before it, shows that the store mishandled it.
  */
-export function mishandledDisk({ report, signal, lastLines }: ProcessExit): boolean {
+export function mishandledDisk({ report, signal }: Exit, log: string): boolean {
   const isBroken =
     report?.kind === "assertion" || /SIGSEGV|signal:? 11\b/.test(`${signal} ${report?.signature}`);
-  return isBroken && !lastLines.some((line) => storageError.test(line));
+  const lines = linesOf(log);
+  const around = lines.slice(Math.max(0, (report?.at ?? lines.length) - linesMax));
+  return isBroken && !around.some((line) => storageError.test(line));
 }
 
 /** The exit of a process that Whitewater was stopping or killing, if it had also crashed. Whitewater's own signal is removed. */

@@ -3,7 +3,7 @@ export const situationMeanings: Readonly<Record<string, string>> = {
   "leader-cut-off-from-peers":
     "The leader is cut off from all nodes except the routers, which are the `entry` nodes of another role. A leader may rightly stay in office if it has routers or holds a Kubernetes lease. In those cases, Whitewater then kills the leader to force a failover. Every default run of a cluster has this situation, if it applies.",
   "load-ends-during-fault":
-    "The load ends while a node is isolated, so that node must catch up without any further writes. Every default run of a cluster has this situation, unless you pass `--duration`.",
+    "The load ends while a node is isolated, so that node must catch up without any further writes. Without `partition` in `survives`, or with a single node, a node is killed instead. In an application, calls are refused. Every default run of a cluster has this situation, unless you pass `--duration`.",
   "lock-holder-loses-its-node":
     "The first node is paused for 8 s while one of its clients holds a lock. If `survives` lacks `pause`, the node is isolated instead. Every default run of a cluster with a lock model has this situation.",
   "bare-quorum":
@@ -35,6 +35,8 @@ export const situationMeanings: Readonly<Record<string, string>> = {
   "dns-KIND":
     "A node restarts while DNS lookups fail with `nxdomain` or a `timeout`. This needs `dns` in `survives`.",
 
+  "start-STORE-without-SERVICE":
+    "A data store of an application restarts gracefully while a service in its `depends_on` is down.",
   "all-start-at-once": "All services of an application restart at the same time.",
   "SERVICE-restarts-without-dns":
     "A service restarts while DNS fails. This needs `dns` in `survives`, and a pass does not require it.",

@@ -83,9 +83,13 @@ export const claimMeanings: Readonly<Record<string, string>> = {
   recovery:
     "While enough nodes were up and connected, no outage of the system or of a shard exceeded the time limit. If the system lost its quorum, a request succeeded after the quorum was back. The claim does not say that every single node recovered. Required with the `recovery` check, except in the simulator.",
   "recovery/shard:NAME":
-    "The shard served requests, and its outages stayed within the limit. Optional.",
+    "The shard served requests, and its outages stayed within the limit. Optional, unless the shard had a longer outage.",
   "recovery/peers":
     "After each DNS failure and each change of a node's IP address, every node served a write again without being restarted. Required if a node kept failing writes.",
+  "recovery/shards":
+    "Whitewater could not measure the availability of each shard, because the file declares no shards or the responses do not name their `shard`. Optional.",
+  "recovery/return":
+    "The workload has no `recovery` check, and the system did not serve requests again after a fault. The claim is listed only in that case, and is then required.",
   "recovery/rejoin": "The nodes whose files were damaged served requests again. Optional.",
   "read-back":
     "The reads at the end of the run succeeded. On a real cluster, they must also cover every key for which the model has such a final read. Required.",

@@ -89,15 +89,17 @@ export class NodeDisk {
       if (!this.#plan.hasFuse && (hasErrors(next) || next.slowMs > 0))
         throw new Error("the cluster was started without support for I/O errors and latency");
       if (!next.isStalled) await this.#setStalled(false);
-      // A store's watchdog may also end it during a stall.
-      if (next.isFull || next.isStalled || hasErrors(next)) this.#node.allowExit(failingDisk, true);
+      if (next.isFull || hasErrors(next)) this.#node.allowExit(failingDisk, true);
+      // A store's watchdog may end it in any way during a stall, and has no error to name.
+      if (next.isStalled) this.#node.allowExit("disk stall", true);
       if (next.readErrorPermille > 0) await mount.ask("evict", {});
       if (this.#plan.hasFuse) await device.ask("shape", { shape, seed: this.#seed() });
       if (hasErrors(was) && !hasErrors(next)) await this.#recover();
       this.#shape = next;
       await this.#setFull(next.isFull);
       if (next.isStalled) await this.#setStalled(true);
-      if (shape === null) this.#node.allowExit(failingDisk, false);
+      if (shape === null)
+        for (const cause of [failingDisk, "disk stall"]) this.#node.allowExit(cause, false);
     });
   }
 

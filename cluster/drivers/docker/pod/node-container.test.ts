@@ -57,7 +57,7 @@ t.test("a restart policy covers an exit right after a heal", async (t) => {
 t.test("a failing disk excuses an exit, but not a crash that it does not explain", async (t) => {
   const isReported = async (cause: string, StatusCode: number, log: string): Promise<boolean> => {
     const ended = Promise.withResolvers();
-    const header = Buffer.from([1, 0, 0, 0, 0, 0, 0, log.length]);
+    const header = Buffer.from([1, 0, 0, 0, 0, 0, log.length >> 8, log.length]);
     const container = {
       start: async () => {},
       kill: async () => {},
@@ -83,6 +83,10 @@ t.test("a failing disk excuses an exit, but not a crash that it does not explain
   t.equal(await isReported(failingDisk, 134, assertion), true);
   t.equal(await isReported(failingDisk, 139, ""), true);
   t.equal(await isReported(failingDisk, 134, `write: Input/output error\n${assertion}`), false);
+  const frames = "/kv(flush+0x1) [0x2]\n".repeat(30);
+  t.equal(await isReported(failingDisk, 134, `${assertion}${frames}`), true);
+  for (const error of ["No space left on device", "Operating system error number 28", "(errno 5)"])
+    t.equal(await isReported(failingDisk, 134, `${error}\n${assertion}${frames}`), false, error);
   t.equal(await isReported(failingDisk, 2, "panic: failed to save the log\n"), false);
   t.equal(await isReported(failingDisk, 134, "the watchdog expired\n"), false);
   t.equal(await isReported("damage", 134, assertion), false);

@@ -304,7 +304,7 @@ async function untilExit(
     const log = String(await readContainerLog(container, { tail: linesRead, since }));
     const isOutOfMemory = end === undefined && (await container.inspect()).State.OOMKilled;
     const seen = processExit({ node, atNs, ending, isOutOfMemory, log });
-    if (mayExit && !mishandledDisk(seen)) return null;
+    if (mayExit && !mishandledDisk(seen, log)) return null;
     const exit = end ? crashDespite(end, seen) : seen;
     // No restart policy applies to a process that Whitewater has killed.
     if (exit === null || exit.signal !== seen.signal) return exit;
