@@ -33,6 +33,8 @@ import { upgradeTrial } from "./stored-lines.ts";
 // the other without a fault, in an order such as `01`. A snapshot has the responses to the reads that follow a trial. It is
 // settled once the background work has ended. An outage ends a boot of the application.
 
+export type PairComparison = Comparison & Pick<SortedControls, "needed" | "unresolved">;
+
 /** A value that varies among the controls of this many pairs is ignored in all. Two controls can agree by chance. */
 const witnessPairs = 2;
 
@@ -159,8 +161,8 @@ export class Exploration {
     return undefined;
   }
 
-  compare(pair: PlannedPair): Comparison & Pick<SortedControls, "needed"> {
-    const { undone, needed, ...learned } = this.#learn(pair);
+  compare(pair: PlannedPair): PairComparison {
+    const { undone, needed, unresolved, ...learned } = this.#learn(pair);
     const pairContext = pairContextOf({
       pair,
       plan: this.plan,
@@ -168,7 +170,7 @@ export class Exploration {
       isIgnored: this.ignoredIn(pair),
     });
     const tests = [...undone, ...this.#observed(pair, false)].sort((a, b) => a.id - b.id);
-    return { ...compareTrials(tests, pairContext), needed };
+    return { ...compareTrials(tests, pairContext), needed, unresolved };
   }
 
   /** Whether a place, or one around it, varies without any race. */
@@ -225,7 +227,7 @@ export class Exploration {
   }
 
   #learn(pair: PlannedPair): LearnedControls & Omit<SortedControls, "legal"> {
-    const { legal, ...others } = sortControls(this.#observed(pair, true), pair);
+    const { legal, ...others } = sortControls(this.#observed(pair, true), pair, this.plan);
     const learned = learn(legal);
     this.#varying.set(pair.name, learned.varying);
     for (const [field, { read, path }] of learned.fields) {
@@ -245,6 +247,7 @@ export class Exploration {
         ...trial,
         state: this.#stateOf(trial.reads, trial),
         retried: this.#stateOf({ ...trial.followUp?.reads, ...trial.followUp?.effects }, trial),
+        ...(trial.readsAtOnce && { atOnce: this.#stateOf(trial.readsAtOnce, trial) }),
         mayBeImpossible: this.faultOf(trial)?.mayBeImpossible === true,
       }));
   }

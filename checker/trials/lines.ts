@@ -22,6 +22,8 @@ export type ExplorationLine = {
   readonly repeats?: Readonly<Record<string, string>>;
   /** Absent in the histories of commit ea1566a2, where each has a `retry` pair. */
   readonly idempotent?: readonly string[];
+  /** Whether the run pursues each control that a late write may have undone. Not with `--serial`, nor in older histories. */
+  readonly seeksLateWrites?: boolean;
 };
 
 /**
@@ -74,6 +76,8 @@ export type Schedule = {
   readonly offsetMs?: number;
   /** The second starts once the background work of the first has had time to end. */
   readonly isAfterWork?: true;
+  /** An extra snapshot follows right after the last response. */
+  readonly isReadAtOnce?: true;
   /** All actors use the same replica. Otherwise each has its own, if there are enough. */
   readonly isOnOneReplica?: boolean;
   readonly hold?: Hold;
@@ -146,6 +150,8 @@ export type TrialLine = {
   readonly lateCall?: { readonly f: string; readonly call: string };
   /** With `isAfterWork`: the call with which that work wrote where the second actor writes. */
   readonly lateWrite?: string;
+  /** With `isReadAtOnce`: that snapshot. */
+  readonly readsAtOnce?: Reads;
 };
 
 /** One call among those of an actor. */
@@ -378,11 +384,6 @@ export function replaysOf(pair: PlannedPair, { replays = [] }: ExplorationLine):
 /** Faults of one family reach the same error handler, or the same lack of one. */
 export function familyOf({ caller, callee, how }: PlannedFault): string {
   return `${caller}:${callee}:${/^(reset|close)/.test(how) ? "connection" : how}`;
-}
-
-/** The step that an operation repeats, or else its own name. */
-export function originalOf(f: string, { repeats = {} }: ExplorationLine): string {
-  return (Object.hasOwn(repeats, f) && repeats[f]) || f;
 }
 
 export function placeholder(name: string): string {

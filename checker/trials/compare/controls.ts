@@ -23,6 +23,8 @@ import { aspectsOf, isUnstable } from "./variation.ts";
 export type ObservedTrial = Trial & {
   readonly state: State;
   readonly retried: State;
+  /** The state of `readsAtOnce`. */
+  readonly atOnce?: State;
   readonly mayBeImpossible: boolean;
 };
 

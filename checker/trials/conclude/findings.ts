@@ -13,13 +13,12 @@ import {
 } from "../compare/differences.ts";
 import { type Comparison, type Deviation, impossibleAdvice } from "../decide/compare-trials.ts";
 import { isOpen } from "../decide/judge.ts";
-import { isKnownFinding, lateCallName } from "../decide/result-names.ts";
+import { isKnownFinding, lateCallName, originalOf } from "../decide/result-names.ts";
 import type { Exploration } from "../exploration.ts";
 import {
   causeOf,
   exactName,
   orderName,
-  originalOf,
   type PlannedFault,
   type PlannedPair,
   type Trial,

@@ -6,9 +6,9 @@ import { problemOf } from "../decide/accept-rules.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import { type DifferenceResult, isOpen } from "../decide/judge.ts";
 import { isInBaseline, placeName, readName, whoIn } from "../decide/result-names.ts";
-import type { Exploration } from "../exploration.ts";
+import type { Exploration, PairComparison } from "../exploration.ts";
 import type { ExploredLine } from "../explored-line.ts";
-import { causeOf, exactName, orderName, replaysOf, type Trial } from "../lines.ts";
+import { actorName, causeOf, exactName, orderName, replaysOf, type Trial } from "../lines.ts";
 import {
   isItem,
   type Located,
@@ -38,7 +38,7 @@ export type TrialResult = Pick<DifferenceResult, "outcome" | "name"> & {
 
 export type ExplorationRun = Recorded & {
   readonly exploration: Exploration;
-  readonly comparisons: readonly Comparison[];
+  readonly comparisons: readonly PairComparison[];
   readonly end: ExploredLine | undefined;
 };
 
@@ -71,6 +71,7 @@ export function resultsOf(run: ExplorationRun, findings: readonly Occurrence[]):
     ...erasedData(run),
     ...comparisons.flatMap((one) => [
       ...differencesIn(one, run),
+      ...suspicionsIn(one),
       ...openIn(one, run),
       ...unstableIn(one, run),
       ...changedOrders(one, run),
@@ -202,6 +203,28 @@ function openIn(comparison: Comparison, { exploration, end }: ExplorationRun): O
         )
       : counted(lack, open)),
   ];
+}
+
+/** A control that may have lost a value would make the same loss legal in each trial. */
+function suspicionsIn({ pair, unresolved }: PairComparison): Occurrence[] {
+  return unresolved.slice(0, 1).map(({ control, value, lack }) => {
+    const [first, last] = control.calls.map(({ slot }) => actorName(pair, slot));
+    const [reason, advice] = {
+      control: ["too few controls have completed to decide that", undefined],
+      answer: [`${last} got an error after that work`, "Look for that error in the service's log"],
+      read: [
+        "no read shows whether the value was ever stored",
+        `Check whether ${last} stores its value while that work is pending`,
+      ],
+    }[lack];
+    return {
+      code: "not-compared",
+      name: `not-compared, ${pair.name}`,
+      text: `${readInWords(value.read)} lacks a value of ${last}, which the background work of ${first} may have undone, but ${reason}`,
+      advice,
+      cause: pair.name,
+    };
+  });
 }
 
 function erasedData({ exploration, comparisons }: ExplorationRun): Occurrence[] {

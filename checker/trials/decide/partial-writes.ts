@@ -3,7 +3,6 @@
 // are those that the calls leave without a race or a fault. A gap is a row that lacks a field.
 import type { ObservedTrial } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
-import { originalOf } from "../lines.ts";
 import {
   fieldOf,
   isItem,
@@ -17,6 +16,7 @@ import {
 } from "../normalize/places.ts";
 import { aList, anObject, countOf, numberOf, textOf, type Values } from "../normalize/values.ts";
 import type { LabelledDifference } from "./labels.ts";
+import { originalOf } from "./result-names.ts";
 import type { RuleContext } from "./rule-context.ts";
 
 /** The operation that got an error. If two did, the state does not say which one is incomplete. */

@@ -7,13 +7,7 @@ import {
   damageOf,
   isOfResponse,
 } from "../compare/differences.ts";
-import {
-  causeOf,
-  type ExplorationLine,
-  originalOf,
-  type PlannedPair,
-  type Trial,
-} from "../lines.ts";
+import { causeOf, type ExplorationLine, type PlannedPair, type Trial } from "../lines.ts";
 import { suggests } from "../normalize/names.ts";
 import {
   copyMarks,
@@ -141,4 +135,9 @@ function subjectOf(difference: Difference, context: RuleContext): string {
   if (isItem(difference)) return listNameOf(difference);
   const name = nameOf(difference);
   return (!suggests(name, "error") && valueRule(difference, context)) || name;
+}
+
+/** The step that an operation repeats, or else its own name. */
+export function originalOf(f: string, { repeats = {} }: ExplorationLine): string {
+  return (Object.hasOwn(repeats, f) && repeats[f]) || f;
 }

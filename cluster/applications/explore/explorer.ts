@@ -85,9 +85,10 @@ export class Explorer {
     const replays = spec.only?.filter(isOrderName) ?? [];
     const idempotent = [...customOperations].flatMap(([f, one]) => (one.isIdempotent ? f : []));
     const plan = { pairs, ignore, accept, baseline, isPart, replays, repeats, idempotent, atMs };
-    runner.record(
-      nemesisLine("exploration", { ...plan, ...(spec.fields && { fields: spec.fields }) }),
-    );
+    // `--serial` must find nothing, but a late write needs no overlap of the requests.
+    const seeksLateWrites = !spec.serial;
+    const fields = spec.fields && { fields: spec.fields };
+    runner.record(nemesisLine("exploration", { ...plan, seeksLateWrites, ...fields }));
     for (let tester = this.#firstOf(this.#open()); tester; tester = this.#next()) {
       yield* this.#step(tester);
       if (this.#next() === undefined) yield* this.#conclude();

@@ -1,12 +1,22 @@
+import type { TrialLine } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
 import { sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Row } from "./testing/database.ts";
-import { type Feature, hasText, ok } from "./testing/framework.ts";
+import { exploreFeature, type Feature, hasText, ok, type Route } from "./testing/framework.ts";
 import { run } from "./testing/run-feature.ts";
 import { documentStore, exploreGenerated } from "./testing/survey.ts";
 
 /** What the job of `render` writes, given the row that the request read, and the request's text. */
 type Job = (read: Row, text: string) => Partial<Row> | undefined;
+
+const drained = {
+  bug: "",
+  onConflict: "waits",
+  list: "paged",
+  index: "",
+  hasCache: false,
+  work: "background with drained",
+} as const;
 
 const wholeRow: Job = (read, text) => ({ ...read, names: [text] });
 const ownField: Job = (_, text) => ({ names: [text] });
@@ -36,6 +46,37 @@ function renders(job: Job, steps = ["rename", "render"], renamed: Partial<Row> =
         yield* sql.update("things", { id: row.id }, () => job(row, text));
     },
   };
+}
+
+/** A correct application: `render` freezes the thing, so that `rename` skips it, and the job sets its state to `after`. */
+function freezes(after: string): Feature {
+  const feature = renders(() => ({ state: after }));
+  const { rename } = renders(ownField, undefined, { state: "" }).routes;
+  return {
+    ...feature,
+    steps: { ...feature.steps, rename: { ...hasText, rejected: `\${status === 409}` } },
+    routes: {
+      rename: refusing(rename, ({ state }) => state === "archived", 409),
+      *render(request) {
+        yield* request.sql.update("things", { id: request.id }, () => ({ state: "frozen" }));
+        return yield* (feature.routes["render"] as Route)(request);
+      },
+    },
+  };
+}
+
+function refusing(route: Route | undefined, when: (row: Row) => boolean, status: number): Route {
+  return function* (request) {
+    const [row] = yield* request.sql.select("things", { id: request.id });
+    return when(row as Row) ? status : yield* (route as Route)(request);
+  };
+}
+
+/** The job undoes `rename`, which gets this status once the job has run. */
+function refusesAfterJob(status: number): Feature {
+  const feature = renders(wholeRow);
+  const rename = refusing(feature.routes["rename"], ({ names }) => names.length > 0, status);
+  return { ...feature, routes: { ...feature.routes, rename } };
 }
 
 function outcomeOf(t: Test, feature: Feature, pair: string) {
@@ -86,23 +127,45 @@ t.test("a request may turn the next one into a no-op", async (t) => {
   t.same(outcomeOf(t, { ...feature, routes }, "rename+render"), { verdict: "valid", waits: 1 });
 });
 
+t.test("a job may end the no-op, if a read shows that the value was never stored", async (t) => {
+  // Once the thing is unfrozen, `render` has left no trace.
+  for (const [state, verdict] of Object.entries({ "": "vacuous", archived: "valid" }))
+    t.has(run(t, freezes(state), "rename+render"), { verdict, results: { length: 0 } }, state);
+});
+
+t.test(
+  "a value that vanishes is lost, even if its request is rejected after the job",
+  async (t) => {
+    t.equal(run(t, refusesAfterJob(409), "rename+render").verdict, "invalid");
+  },
+);
+
+t.test("a suspicion stays undecided if each control that waits gets an error", async (t) => {
+  const { verdict, results } = run(t, refusesAfterJob(500), "rename+render");
+
+  t.equal(verdict, "unknown");
+  t.match(results, [
+    { code: "not-compared", text: "may have undone, but rename got an error after that work" },
+  ]);
+});
+
+t.test("`serial` does not look for late writes", async (t) => {
+  const spec = { only: ["rename+render"], serial: true };
+
+  t.has(exploreFeature(t, renders(wholeRow), spec).stats, { results: { length: 0 } });
+});
+
 t.test("a request may be dropped while the job of an equal one is pending", async (t) => {
   t.same(outcomeOf(t, renders(ownField), "render+render"), { verdict: "valid", waits: 0 });
 });
 
 t.test("with `drained` and without the proxy, the loss must outlast a cache", async (t) => {
   const system = documentStore(t, { timeouts: { drain: "10m" } });
-  const shape = {
-    bug: "",
-    onConflict: "waits",
-    list: "paged",
-    index: "",
-    hasCache: false,
-  } as const;
-  const given = { ...shape, work: "background with drained" as const, only: ["rename+edit"] };
+  const given = { ...drained, only: ["rename+edit"] };
+  const editMs = 2000;
 
-  /** For this long, the reads lack the text of an `edit` that came right after the response to `rename`. */
-  function resultWith(staleMs: number) {
+  /** For this long, the reads lack the text of an `edit` that came right after the response to `rename`, except in their first `freshMs`. */
+  function resultWith(staleMs: number, freshMs = 0) {
     const trials = new Map<unknown, { renamedMs?: number; text?: string }>();
     return exploreGenerated(system, 1, given, ({ clock, openClient }) => ({
       openClient: (...place) => ({
@@ -112,10 +175,12 @@ t.test("with `drained` and without the proxy, the loss must outlast a cache", as
           const sinceMs = clock.wallMs() - (own.renamedMs ?? -Infinity);
           if (!call.lookup && call.f === "edit" && sinceMs < 100)
             own.text = Object(call.value).text;
-          const hidden = call.lookup && sinceMs < staleMs && own.text;
+          const hidden = call.lookup && sinceMs >= freshMs && sinceMs < staleMs && own.text;
           openClient(...place).invoke(call, (end) => {
             if (!call.lookup && call.f === "rename") own.renamedMs = clock.wallMs();
-            done(hidden ? JSON.parse(JSON.stringify(end).replaceAll(hidden, "")) : end);
+            // The application shows a write only after up to 2 s.
+            if (!call.lookup && call.f === "edit") clock.setTimer(editMs, () => done(end));
+            else done(hidden ? JSON.parse(JSON.stringify(end).replaceAll(hidden, "")) : end);
           });
         },
       }),
@@ -123,8 +188,48 @@ t.test("with `drained` and without the proxy, the loss must outlast a cache", as
   }
 
   t.equal(resultWith(500_000).verdict, "valid");
+  t.equal(resultWith(500_000, editMs + 100).verdict, "valid");
+  t.match(resultWith(Infinity), {
+    verdict: "unknown",
+    summary: "no read shows whether the value was ever stored",
+  });
   t.match(
-    resultWith(Infinity).summary,
+    resultWith(Infinity, editMs + 100).summary,
     "edit ran after the response to rename, and before the end of its background work",
   );
+});
+
+t.test("failed waits do not keep a race from getting its controls", async (t) => {
+  const trials = new Map<unknown, { isEdited?: boolean; renamedMs?: number; text?: string }>();
+  let hasFailed = false;
+  const given = { ...drained, only: ["rename+edit"] };
+  const { ops } = exploreGenerated(documentStore(t), 1, given, ({ clock, openClient }) => ({
+    openClient: (...place) => ({
+      close: () => undefined,
+      invoke(call, done) {
+        const own = trials.getOrInsert((call.lookup ?? call).journey?.id, {});
+        const f = call.lookup ? "read" : call.f;
+        const sinceMs = clock.wallMs() - (own.renamedMs ?? NaN);
+        // `edit` is lost right after `rename`, and gets an error later.
+        if (f === "edit" && sinceMs >= 100) return done({ type: "info", error: "500" });
+        if (f === "edit" && sinceMs < 100) own.text = Object(call.value).text;
+        if (f === "edit" && !own.renamedMs) own.isEdited = true;
+        // One error leaves the order `10` without two equal controls.
+        if (f === "rename" && own.isEdited && !hasFailed) {
+          hasFailed = true;
+          return done({ type: "info", error: "500" });
+        }
+        const hidden = f === "read" && own.text;
+        openClient(...place).invoke(call, (end) => {
+          if (f === "rename") own.renamedMs = clock.wallMs();
+          done(hidden ? JSON.parse(JSON.stringify(end).replaceAll(hidden, "")) : end);
+        });
+      },
+    }),
+  }));
+  const lines = ops.flatMap(({ f, value }) => (f === "trial" ? (value as TrialLine) : []));
+  const lastWait = lines.findLastIndex(({ schedule }) => schedule?.isAfterWork);
+
+  t.ok(lastWait > 0);
+  t.has(lines[lastWait + 1], { isControl: true, schedule: { order: "10" } });
 });

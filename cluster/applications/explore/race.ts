@@ -2,7 +2,7 @@
 // calls is then held in a trial of its own. If a trial leaves a third state, more trials and controls show whether it recurs.
 // A control sends the actors one after the other. In an order such as `10`, each digit is an actor. A forced order holds a call
 // at the proxy, and an unforced race only sends both requests at once. The rank is the pair's tier plus its place, lowest first.
-import type { PlannedPair, TrialLine } from "porcupine-ts/internal";
+import type { PlannedPair, Schedule, TrialLine } from "porcupine-ts/internal";
 import { describePair, orderName, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { Rng } from "../../interfaces/utilities/rng.ts";
@@ -47,7 +47,7 @@ export class Race implements Tester {
   #isOpened = false;
   /** The number of batches of unforced races so far. */
   #round = 0;
-  /** By forced order, or by the order of a control: how many batches have pursued it. */
+  /** By forced order, or by the schedule of a control: how many batches have pursued it. */
   readonly #repeats = new Map<string, number>();
   #hasRecurred = false;
   #isFatal = false;
@@ -170,9 +170,10 @@ export class Race implements Tester {
           `${describePair(group.pair)}: a difference recurs, and is a finding if it lasts`,
         );
       this.#hasRecurred = recurring.length > 0;
-      const wanted = (needed[0] ? needed : lacking.map(controlOf)).filter(({ order }) =>
-        this.#mayRepeat(`control ${order}`, controlsMax),
-      );
+      // Each schedule has its own attempts, so that failed waits leave some for the plain controls of their order.
+      const mayTry = (one: Schedule) => this.#mayRepeat(JSON.stringify(one), controlsMax);
+      const urgent = needed.filter(mayTry);
+      const wanted = urgent[0] ? urgent : lacking.map((order) => ({ order })).filter(mayTry);
       if (wanted.length > 0) {
         // Settled trials are not read again. A new control of an old order shows what has changed since, such as a list's total.
         const old = group.open.length === 0 ? [...learned.orders.keys()].slice(0, 1) : [];

@@ -16,6 +16,7 @@ import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { type JournalLine, nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
+import { differingTrials } from "./differing-trials.ts";
 import { Progress } from "./progress.ts";
 import type { Snapshot } from "./responses.ts";
 import {
@@ -216,7 +217,7 @@ export class TrialRunner {
   *#sendOnce({ pair }: Group, scenario: Scenario, action: Action, conduct: Conduct | undefined) {
     const staging = this.workers?.stagingOf(pair, scenario);
     const sending = this.sender.send(pair, scenario, action, conduct, staging);
-    const sent = yield* this.#numbers.around(pair, sending);
+    const sent = yield* this.#numbers.around(pair, this.#readAtOnce(sending));
     const isRefused = this.sender.calls.wasRefused;
     const isLate = isRefused && action.isControl && !("cause" in sent) && sent.first?.problem;
     const isOvertaken = isLate && this.workers && (yield* this.workers.noteRefusal(pair, scenario));
@@ -249,7 +250,7 @@ export class TrialRunner {
     for (const [done, group] of groups.sort((a, b) => endOf(a) - endOf(b)).entries()) {
       this.#progress.remind(`observing the trials again: ${done} of ${groups.length} groups done`);
       // `drained` knows nothing about caches.
-      const differs = this.#differing(group).length > 0;
+      const differs = differingTrials(group, this.seen).length > 0;
       const wait = new Deadline(clock, drain && !differs ? 0 : drainMs, endOf(group));
       if (drain && differs && !wait.isDue())
         onProgress(
@@ -264,7 +265,7 @@ export class TrialRunner {
       // Concurrent reads can disturb each other, so they never decide a difference. A read may also count as a view, so the
       // controls are read as often as the tests.
       yield* this.#observe(group, 0, true, shared.reads, differs);
-      if (!differs && this.#differing(group).length > 0)
+      if (!differs && differingTrials(group, this.seen).length > 0)
         yield* this.#observe(group, 0, true, undefined, true);
     }
     this.#reservedNs = 0;
@@ -281,6 +282,13 @@ export class TrialRunner {
   *snapshotOf(sent: SentTrial): Routine<Snapshot> {
     const shared = yield* this.options.readShared();
     return (yield* this.#snapshots.takeAll([sent], 0, shared, () => false, false)).get(sent) ?? {};
+  }
+
+  /** The read must precede the shared numbers, which wait for the background work. */
+  *#readAtOnce(sending: Routine<SentTrial | Obstacle>): Routine<SentTrial | Obstacle> {
+    const sent = yield* sending;
+    if ("cause" in sent || !sent.action.isReadAtOnce) return sent;
+    return { ...sent, line: { ...sent.line, readsAtOnce: yield* this.snapshotOf(sent) } };
   }
 
   record(line: JournalLine): void {
@@ -300,17 +308,8 @@ export class TrialRunner {
     yield* this.#observe(group, from, drain !== undefined);
     if (!this.isDamaged) this.#reservedNs += clock.now() - startNs;
     // A difference counts only after the wait in `settle`.
-    for (const id of drain ? this.#differing(group) : []) this.#recordChanges(id, {}, false);
-  }
-
-  /** The open trials of each race or fault with a difference. Without it, the others would count as evidence that all is well. */
-  #differing({ pair, open }: Group): number[] {
-    const { deviations } = this.seen.compare(pair);
-    const differs = ({ id }: TrialLine) => deviations.some(({ trial }) => trial.id === id);
-    // A control that a late write has undone counts as a test.
-    const tests = open.flatMap(({ line }) => (line.isControl && !differs(line) ? [] : line));
-    const causes = tests.filter(differs).map(causeOf);
-    return tests.flatMap((line) => (causes.includes(causeOf(line)) ? line.id : []));
+    for (const id of drain ? differingTrials(group, this.seen) : [])
+      this.#recordChanges(id, {}, false);
   }
 
   /** A damaged application must not replace the snapshots that show what happened before. */
