@@ -10,7 +10,7 @@ import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { openRecord } from "../open-record.ts";
 import { isOpenEnded } from "../plan-campaign.ts";
-import { trackSearches } from "./track-search.ts";
+import { loadMsOf, trackSearches } from "./track-search.ts";
 
 const text =
   "{ system: My.Store, image: none, port: 80, client: none, model: register, operations: [read, write] }";
@@ -131,4 +131,12 @@ t.test("the summary names the rare errors of this campaign's clients", async (t)
     'The rarest errors of clients were "malformed" (1 time), "no leader" (2 times). If a correct',
   ]);
   t.same(result.searches?.[0]?.errors?.at(-1), { template: "timeout", count: 45, run: "runs" });
+});
+
+t.test("slow starts lengthen a boot, but only to a tenth of the budget", async (t) => {
+  const lengthsMs = [600_000, 1_800_000, 18_000_000].map((budgetMs) =>
+    loadMsOf(60_000, budgetMs, 0),
+  );
+
+  t.same(lengthsMs, [100_000, 180_000, 480_000]);
 });

@@ -16,6 +16,8 @@ import { readSearches, type StoredSearch, writeSearches } from "./stored-search.
 /** A boot's load lasts this many times as long as its start, checks and report. */
 const loadPerOverhead = 8;
 const loadMsMax = 600_000;
+/** However slow the starts are, a budget must have room for this many loads, so that each variant and kind of boot gets a turn. */
+const loadsMin = 10;
 /** The boot at the end of the budget gets at least this long. */
 export const lastLoadMs = 20_000;
 
@@ -48,7 +50,7 @@ export async function trackSearches(means: Means, record: CampaignRecord): Promi
     if (!isBoot(cell, means)) return execute(cell);
     const { subject } = cell.workload;
     const current = (): StoredSearch => searches.get(subject) ?? newSearch(subject);
-    const loadMs = loadMsOf(current().overheadMs, budgetMs - record.spentMs());
+    const loadMs = loadMsOf(current().overheadMs, budgetMs, record.spentMs());
     const startedMs = record.spentMs();
     const executed = await execute(means.elsewhere ? cell : withLength(cell, loadMs));
     const { runDir } = executed.run;
@@ -70,9 +72,10 @@ function newSearch(subject: string): StoredSearch {
 }
 
 /** The last boot takes the rest of the budget, so that no short boot follows it. */
-function loadMsOf(overheadMs: number, leftMs: number): number {
-  const usualMs = Math.min(loadMsMax, Math.max(bootLoadMsMin, loadPerOverhead * overheadMs));
-  const restMs = leftMs - overheadMs;
+export function loadMsOf(overheadMs: number, budgetMs: number, spentMs: number): number {
+  const mostMs = Math.min(loadMsMax, budgetMs / loadsMin);
+  const usualMs = Math.max(bootLoadMsMin, Math.min(mostMs, loadPerOverhead * overheadMs));
+  const restMs = budgetMs - spentMs - overheadMs;
   return Math.ceil((restMs < 1.5 * usualMs ? Math.max(lastLoadMs, restMs) : usualMs) / 1000) * 1000;
 }
 
