@@ -23,7 +23,7 @@ export type SortedControls = {
 };
 
 /** A value that a control may have lost. To decide that takes another control, an answer after the work, or a read in time. */
-export type Suspicion = {
+type Suspicion = {
   readonly control: ObservedTrial;
   readonly value: Shown;
   readonly lack: "control" | "answer" | "read";

@@ -10,7 +10,7 @@ type OtherCode =
   | "unstable-field"
   | "outdated-setting";
 
-export const otherRows: Readonly<Record<OtherCode, Row>> = {
+const otherRows: Readonly<Record<OtherCode, Row>> = {
   outage: {
     outcome: "finding",
     meaning:
