@@ -39,6 +39,7 @@ t.test("a version changes only what it names, also in a stored run", async (t) =
     t.equal(version?.images, null);
     t.strictSame(version?.containerOf(place), {
       command: ["serve"],
+      prefersInit: true,
       user: null,
       dataPath: "/data",
       env: { A: "1", B: "n1" },
