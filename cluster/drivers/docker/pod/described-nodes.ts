@@ -69,7 +69,7 @@ export function describedNodes(
       },
       image: id,
       platform,
-      described: withAssertions(plan, holder.node, changed),
+      described: withAssertions(plan, holder.node, getsInit ? withStopSignals(changed) : changed),
       dataVolume,
       network: {
         HostConfig: {
@@ -170,4 +170,20 @@ async function takesInit(
   return (
     "script" in command || !(await engine.getImage(image).inspect()).Config?.Entrypoint?.length
   );
+}
+
+/**
+ * Without `exec`, a stop signal would reach only the script's shell, and a graceful stop would be a kill. So the init process
+ * signals the store too, and a trap makes the shell wait for it.
+ */
+function withStopSignals(described: NodeContainer): NodeContainer {
+  const { command, env } = described;
+  if (command === null || !("script" in command) || /\bexec\s/.test(command.script))
+    return described;
+  return {
+    ...described,
+    // On the same line, so that the shell's errors have the user's line numbers.
+    command: { script: `trap exit TERM INT QUIT; ${command.script}` },
+    env: { TINI_KILL_PROCESS_GROUP: "1", ...env },
+  };
 }

@@ -1,4 +1,5 @@
 import t from "tap";
+import { pack } from "tar-stream";
 import { createNodeContainer, exitDeadline, failingDisk } from "./node-container.ts";
 import type { Pod } from "./pod.ts";
 
@@ -55,7 +56,12 @@ t.test("a restart policy covers an exit right after a heal", async (t) => {
 });
 
 t.test("a failing disk excuses an exit, but not a crash that it does not explain", async (t) => {
-  const isReported = async (cause: string, StatusCode: number, log: string): Promise<boolean> => {
+  const isReported = async (
+    cause: string,
+    StatusCode: number,
+    log: string,
+    file?: string,
+  ): Promise<boolean> => {
     const ended = Promise.withResolvers();
     const header = Buffer.from([1, 0, 0, 0, 0, 0, log.length >> 8, log.length]);
     const container = {
@@ -63,15 +69,25 @@ t.test("a failing disk excuses an exit, but not a crash that it does not explain
       kill: async () => {},
       wait: () => ended.promise,
       logs: async () => Buffer.concat([header, Buffer.from(log)]),
-      inspect: async () => ({ State: { Running: false, Pid: 0 } }),
+      inspect: async () => ({ State: { Running: false, Pid: 0 }, Config: {} }),
+      exec: () => Promise.reject(Object.assign(new Error("is not running"), { statusCode: 409 })),
+      getArchive: async () => {
+        const archive = pack();
+        archive.entry({ name: "kv.log" }, file);
+        archive.finalize();
+        return archive;
+      },
     };
     const exits: object[] = [];
-    const node = createNodeContainer({ node: "n1", container } as unknown as Pod, {
-      onExit: (one) => exits.push(one),
-      isRestarted: false,
-      onStart: () => undefined,
-      watchOutput: null,
-    });
+    const node = createNodeContainer(
+      { node: "n1", container, logs: file ? ["/kv.log"] : [] } as unknown as Pod,
+      {
+        onExit: (one) => exits.push(one),
+        isRestarted: false,
+        onStart: () => undefined,
+        watchOutput: null,
+      },
+    );
     await node.start();
     node.allowExit(cause, true);
     ended.resolve({ StatusCode });
@@ -82,6 +98,8 @@ t.test("a failing disk excuses an exit, but not a crash that it does not explain
 
   t.equal(await isReported(failingDisk, 134, assertion), true);
   t.equal(await isReported(failingDisk, 139, ""), true);
+  t.equal(await isReported(failingDisk, 134, "", assertion), true, "in a log file");
+  t.equal(await isReported(failingDisk, 139, "", "No space left on device\n"), false);
   t.equal(await isReported(failingDisk, 134, `write: Input/output error\n${assertion}`), false);
   const frames = "/kv(flush+0x1) [0x2]\n".repeat(30);
   t.equal(await isReported(failingDisk, 134, `${assertion}${frames}`), true);

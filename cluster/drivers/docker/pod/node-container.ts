@@ -27,7 +27,7 @@ import { followContainer } from "./follow-container.ts";
 import { freezeContainer } from "./freeze-container.ts";
 import type { Pod } from "./pod.ts";
 import { processState } from "./process-state.ts";
-import { readPodLogs } from "./read-logs.ts";
+import { readLogFiles, readPodLogs } from "./read-logs.ts";
 import { nextRestart, noRestarts, type Restarts } from "./restart-policy.ts";
 import { createHealthCheck } from "./service-health.ts";
 
@@ -286,7 +286,7 @@ const reportMs = 3000;
 
 /** Waits until a node's process exits, and returns how. Null if the exit was expected by then, or `signal` is aborted. */
 async function untilExit(
-  { node, container, originNs, version }: Pod,
+  { node, container, logs, originNs, version }: Pod,
   life: Life,
   signal: AbortSignal,
 ): Promise<(ProcessExit & { readonly status?: number }) | null> {
@@ -301,7 +301,9 @@ async function untilExit(
     const [{ end, sinceMs }, ending] = [life, endingOf(StatusCode)];
     const isKilled = end !== undefined && ending.signal === "SIGKILL";
     const since = Math.max(sinceMs, isKilled ? Date.now() - reportMs : 0) / 1000;
-    const log = String(await readContainerLog(container, { tail: linesRead, since }));
+    const printed = String(await readContainerLog(container, { tail: linesRead, since }));
+    // Only its log tells a crash from an excused exit, and a store may write that to a file.
+    const log = mayExit ? `${printed}\n${await readLogFiles(container, logs)}` : printed;
     const isOutOfMemory = end === undefined && (await container.inspect()).State.OOMKilled;
     const seen = processExit({ node, atNs, ending, isOutOfMemory, log });
     if (mayExit && !mishandledDisk(seen, log)) return null;

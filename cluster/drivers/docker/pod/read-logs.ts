@@ -50,6 +50,15 @@ export async function readLogs(
   return Buffer.concat([...notice, printed, ...files.map(({ bytes }) => bytes)]);
 }
 
+/** The ends of the files that match `patterns`. */
+export async function readLogFiles(
+  container: Container,
+  patterns: readonly string[],
+): Promise<string> {
+  const files = await Promise.all(patterns.map((pattern) => readFiles(container, pattern)));
+  return files.map(({ bytes }) => bytes).join("");
+}
+
 /** Docker does not report a rotation, so this estimates the size of its JSON files. */
 function hasRotated(printed: Buffer): boolean {
   let size = printed.length;

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
-import type { BootOptions } from "../../../interfaces/control.ts";
+import type { BootOptions, Cluster } from "../../../interfaces/control.ts";
 import { dockerDriver } from "../docker-driver.ts";
 import { settled } from "../testing/boot-echo.ts";
 import { requireDocker } from "../testing/require-docker.ts";
@@ -31,6 +31,13 @@ const options: BootOptions = {
   signal: new AbortController().signal,
 };
 
+const folder = t.testdir();
+
+async function logOf(cluster: Cluster): Promise<string> {
+  await cluster.collect(folder);
+  return readFile(join(folder, "logs", "n1.log"), "utf8");
+}
+
 t.test(
   "a terminated node shuts down gracefully, and stays down",
   await requireDocker(),
@@ -38,11 +45,7 @@ t.test(
     const cluster = await dockerDriver().boot(options);
     t.teardown(() => cluster.down());
     const { control } = cluster;
-    const logged = async (): Promise<string> => {
-      const folder = t.testdir();
-      await cluster.collect(folder);
-      return readFile(join(folder, "logs", "n1.log"), "utf8");
-    };
+    const logged = () => logOf(cluster);
     while (!(await logged()).includes("up"));
 
     await settled((done) => control.terminate("n1", done));
@@ -69,5 +72,23 @@ t.test(
     while (exits.push(...cluster.unexpectedExits()) === 0) await sleep(100);
 
     t.equal(exits[0]?.signal, "SIGABRT");
+  },
+);
+
+t.test(
+  "a store that a script starts without exec gets the signal",
+  await requireDocker(),
+  async (t) => {
+    const store = script.replace("echo ended", "sleep 1; echo ended");
+    const command = { script: `# The store:\nsh -c "${store}"\necho the script went on` };
+    const containerOf = () => ({ command, prefersInit: true, user: null, env: {}, files: {} });
+    const deployment = { ...options.deployment, containerOf };
+    const cluster = await dockerDriver().boot({ ...options, deployment } as BootOptions);
+    t.teardown(() => cluster.down());
+    while (!(await logOf(cluster)).includes("up"));
+
+    await settled((done) => cluster.control.terminate("n1", done));
+
+    t.match(await logOf(cluster), /ended in order\s*$/);
   },
 );
