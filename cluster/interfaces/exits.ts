@@ -112,15 +112,26 @@ const storageError =
   /\b(?:ENOSPC|EDQUOT|EROFS|EIO)\b|\b(?:errno|(?:os|system) error(?: number)?)\W{1,3}(?:5|28|30|122)\b|no space left|disk (?:is )?full|\bI\/?O ?(?:error|exception)|input\/output error|read-only file ?system/i;
 
 /**
- * Whether a crash is a bug even if the disk is failing. A store may give up at a failed write, also with a panic or an abort. But
- * a failed assertion or a segmentation fault that names no such error, in its report or just before it, shows that the store mishandled it.
+ * The exit of a process whose disk was failing, if it is a bug nevertheless. A store may give up at a failed write, also with a
+ * panic or an abort. But a failed assertion or a segmentation fault that names no such error shows that the store mishandled it.
+ * `logs` has what the process printed, and then its log files.
  */
-export function mishandledDisk({ report, signal }: Exit, log: string): boolean {
-  const isBroken =
+export function crashDespiteDisk(
+  logs: readonly string[],
+  exitIn: (log: string) => ProcessExit,
+): ProcessExit | null {
+  const exits = logs.map(exitIn);
+  const namesError = logs.some((log, at) => {
+    const lines = linesOf(log);
+    const start = exits[at]?.report?.at ?? lines.length;
+    const around = lines.slice(Math.max(0, start - linesMax), start + crashLinesMax);
+    return around.some((line) => storageError.test(line));
+  });
+  const isBroken = ({ report, signal }: Exit): boolean =>
     report?.kind === "assertion" || /SIGSEGV|signal:? 11\b/.test(`${signal} ${report?.signature}`);
-  const lines = linesOf(log);
-  const around = lines.slice(Math.max(0, (report?.at ?? lines.length) - linesMax));
-  return isBroken && !around.some((line) => storageError.test(line));
+  // A file also has the reports of earlier processes, so it cannot make an ordinary exit a crash.
+  const broken = exits.find((exit, at) => isBroken(exit) && (at === 0 || exit.signal));
+  return namesError ? null : (broken ?? null);
 }
 
 /** The exit of a process that Whitewater was stopping or killing, if it had also crashed. Whitewater's own signal is removed. */

@@ -174,16 +174,16 @@ async function takesInit(
 
 /**
  * Without `exec`, a stop signal would reach only the script's shell, and a graceful stop would be a kill. So the init process
- * signals the store too, and a trap makes the shell wait for it.
+ * signals the store too, and a trap makes the shell wait for it. A script with a trap of its own would pass the signal twice.
  */
 function withStopSignals(described: NodeContainer): NodeContainer {
   const { command, env } = described;
-  if (command === null || !("script" in command) || /\bexec\s/.test(command.script))
+  if (command === null || !("script" in command) || /\b(exec|trap)\s/.test(command.script))
     return described;
   return {
     ...described,
     // On the same line, so that the shell's errors have the user's line numbers.
-    command: { script: `trap exit TERM INT QUIT; ${command.script}` },
+    command: { script: `trap 'wait; exit' TERM INT QUIT; ${command.script}` },
     env: { TINI_KILL_PROCESS_GROUP: "1", ...env },
   };
 }

@@ -73,7 +73,7 @@ t.test("a failing disk excuses an exit, but not a crash that it does not explain
       exec: () => Promise.reject(Object.assign(new Error("is not running"), { statusCode: 409 })),
       getArchive: async () => {
         const archive = pack();
-        archive.entry({ name: "kv.log" }, file);
+        archive.entry({ name: "kv.log" }, file ?? "");
         archive.finalize();
         return archive;
       },
@@ -99,6 +99,9 @@ t.test("a failing disk excuses an exit, but not a crash that it does not explain
   t.equal(await isReported(failingDisk, 134, assertion), true);
   t.equal(await isReported(failingDisk, 139, ""), true);
   t.equal(await isReported(failingDisk, 134, "", assertion), true, "in a log file");
+  t.equal(await isReported(failingDisk, 134, assertion, "served\n".repeat(30)), true);
+  t.equal(await isReported(failingDisk, 1, "", assertion), false, "of an earlier process");
+  t.equal(await isReported(failingDisk, 139, "ENOSPC\n", "served\n".repeat(30)), false);
   t.equal(await isReported(failingDisk, 139, "", "No space left on device\n"), false);
   t.equal(await isReported(failingDisk, 134, `write: Input/output error\n${assertion}`), false);
   const frames = "/kv(flush+0x1) [0x2]\n".repeat(30);

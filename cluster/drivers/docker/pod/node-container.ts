@@ -6,9 +6,9 @@ import type { ClockSetting } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import {
   crashDespite,
+  crashDespiteDisk,
   endingOf,
   hitBug,
-  mishandledDisk,
   type ProcessExit,
   processExit,
 } from "../../../interfaces/exits.ts";
@@ -302,11 +302,12 @@ async function untilExit(
     const isKilled = end !== undefined && ending.signal === "SIGKILL";
     const since = Math.max(sinceMs, isKilled ? Date.now() - reportMs : 0) / 1000;
     const printed = String(await readContainerLog(container, { tail: linesRead, since }));
-    // Only its log tells a crash from an excused exit, and a store may write that to a file.
-    const log = mayExit ? `${printed}\n${await readLogFiles(container, logs)}` : printed;
     const isOutOfMemory = end === undefined && (await container.inspect()).State.OOMKilled;
-    const seen = processExit({ node, atNs, ending, isOutOfMemory, log });
-    if (mayExit && !mishandledDisk(seen, log)) return null;
+    const exitIn = (log: string) => processExit({ node, atNs, ending, isOutOfMemory, log });
+    // A file that cannot be read must not turn an excused exit into a lost node.
+    const files = mayExit ? await readLogFiles(container, logs).catch(() => []) : [];
+    const seen = mayExit ? crashDespiteDisk([printed, ...files], exitIn) : exitIn(printed);
+    if (seen === null) return null;
     const exit = end ? crashDespite(end, seen) : seen;
     // No restart policy applies to a process that Whitewater has killed.
     if (exit === null || exit.signal !== seen.signal) return exit;

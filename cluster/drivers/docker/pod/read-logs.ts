@@ -50,13 +50,13 @@ export async function readLogs(
   return Buffer.concat([...notice, printed, ...files.map(({ bytes }) => bytes)]);
 }
 
-/** The ends of the files that match `patterns`. */
+/** For each pattern, the ends of the files that match it. */
 export async function readLogFiles(
   container: Container,
   patterns: readonly string[],
-): Promise<string> {
+): Promise<string[]> {
   const files = await Promise.all(patterns.map((pattern) => readFiles(container, pattern)));
-  return files.map(({ bytes }) => bytes).join("");
+  return files.map(({ bytes }) => String(bytes));
 }
 
 /** Docker does not report a rotation, so this estimates the size of its JSON files. */

@@ -80,8 +80,9 @@ t.test(
   await requireDocker(),
   async (t) => {
     const store = script.replace("echo ended", "sleep 1; echo ended");
-    const command = { script: `# The store:\nsh -c "${store}"\necho the script went on` };
-    const containerOf = () => ({ command, prefersInit: true, user: null, env: {}, files: {} });
+    const command = { script: "# The store:\nsh /store.sh\necho the script went on" };
+    const files = { "/store.sh": Buffer.from(store) };
+    const containerOf = () => ({ command, prefersInit: true, user: null, env: {}, files });
     const deployment = { ...options.deployment, containerOf };
     const cluster = await dockerDriver().boot({ ...options, deployment } as BootOptions);
     t.teardown(() => cluster.down());
