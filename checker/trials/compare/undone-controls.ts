@@ -8,10 +8,9 @@ import {
   type Schedule,
   writesOf,
 } from "../lines.ts";
-import { fieldOf, isItem, type Location, placesWithin, type State } from "../normalize/places.ts";
+import { fieldOf, placesWithin, type State } from "../normalize/places.ts";
 import { marksOf } from "../normalize/values.ts";
 import { marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
-import { differences } from "./differences.ts";
 
 export type SortedControls = {
   readonly legal: readonly ObservedTrial[];
@@ -76,7 +75,6 @@ function undoneIn(
   const controlsOf = (wanted: Order) =>
     all.filter((one) => orderOf(one) === wanted && !one.schedule?.isAfterWork && succeeded(one));
   const plainOf = (wanted: Order) => controlsOf(wanted).filter(({ atOnce }) => !atOnce);
-  const probesOf = (wanted: Order) => controlsOf(wanted).filter(isProbe);
   const [reversed, alone] = [plainOf(last + first), plainOf(last)];
   const suspects = plainOf(order).flatMap((control) =>
     reversed.flatMap((other) => missingFrom(control, other)).map((value) => ({ control, value })),
@@ -95,7 +93,7 @@ function undoneIn(
   const kept = open.filter(({ value }) =>
     waiting.some((one) => !succeeded(one) || shows(one, value)),
   );
-  const [probes, [probeAlone]] = [probesOf(order), probesOf(last)];
+  const probes = controlsOf(order).filter(isProbe);
   const lost = kept.filter(({ value }) => !needsProbe || probes.some((one) => loses(one, value)));
   if (lost[0]) {
     const lateWrite = waiting.find((one) => one.lateWrite)?.lateWrite;
@@ -105,10 +103,8 @@ function undoneIn(
     const isShort = waiting.length < waitingMin;
     return { ...pending(isShort ? lost : [], "control", [wait]), undone };
   }
-  const unclear = kept.filter((one) => !isNeverStored(one, probes, probeAlone));
-  const toProbe = [...(probes.length < probesMax ? [order] : []), ...(probeAlone ? [] : [last])];
-  const needed = toProbe.map((one) => ({ order: one, isReadAtOnce: true }) as const);
-  return pending(unclear, "read", needed);
+  // A read without the value proves nothing, because it may have come from a cache or after the work.
+  return pending(kept, "read", probes.length < probesMax ? [{ order, isReadAtOnce: true }] : []);
 }
 
 function pending(
@@ -122,34 +118,6 @@ function pending(
 
 function loses(probe: Probe, value: Shown): boolean {
   return shows({ state: probe.atOnce }, value) && lacks(probe, value);
-}
-
-/**
- * A read without the value proves that only if the request alone shows it at once, and if the read came before the background
- * work. The work must therefore have changed a field after the read, other than one that varies anyway.
- */
-function isNeverStored(
-  { control, value }: Omit<Suspicion, "lack">,
-  probes: readonly Probe[],
-  alone: Probe | undefined,
-): boolean {
-  if (!alone || !shows({ state: alone.atOnce }, value)) return false;
-  const changes = (from: State, to: State) => differences(from, to).map(outerFieldOf);
-  const isEarly = (probe: Probe) => {
-    const usual = [...changes(alone.atOnce, alone.state), ...changes(control.state, probe.state)];
-    return (
-      lacks({ ...probe, state: probe.atOnce }, value) &&
-      changes(probe.atOnce, probe.state).some((field) => !usual.includes(field))
-    );
-  };
-  const without = probes.filter((one) => lacks(one, value));
-  return without.length > 0 && without.every(isEarly);
-}
-
-/** A list stands for its items, whose names may change with each read. */
-function outerFieldOf({ read, path }: Location): string {
-  const end = path.findIndex((_, at) => isItem({ read, path: path.slice(0, at + 1) }));
-  return fieldOf({ read, path: end < 0 ? path : path.slice(0, end) });
 }
 
 function isProbe(control: ObservedTrial): control is Probe {

@@ -127,11 +127,17 @@ t.test("a request may turn the next one into a no-op", async (t) => {
   t.same(outcomeOf(t, { ...feature, routes }, "rename+render"), { verdict: "valid", waits: 1 });
 });
 
-t.test("a job may end the no-op, if a read shows that the value was never stored", async (t) => {
-  // Once the thing is unfrozen, `render` has left no trace.
-  for (const [state, verdict] of Object.entries({ "": "vacuous", archived: "valid" }))
-    t.has(run(t, freezes(state), "rename+render"), { verdict, results: { length: 0 } }, state);
-});
+t.test(
+  "a value that no read ever showed is undecided, because a cache may have hidden it",
+  async (t) => {
+    for (const state of ["", "archived"])
+      t.has(
+        run(t, freezes(state), "rename+render"),
+        { verdict: "unknown", results: [{ code: "not-compared" }] },
+        state,
+      );
+  },
+);
 
 t.test(
   "a value that vanishes is lost, even if its request is rejected after the job",
