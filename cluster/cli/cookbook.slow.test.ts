@@ -8,7 +8,9 @@ import { blocksOf, writeExamples } from "../tools/testing/manual.ts";
 const pages = ["workloads", "schedules", "models"].map(
   (name) => `cluster/docs/workloads/${name}.md`,
 );
-const recipes = pages.flatMap((page) => blocksOf(page)).filter(({ text }) => /^name: .*\nsystem: /.test(text));
+const recipes = pages
+  .flatMap((page) => blocksOf(page))
+  .filter(({ text }) => /^name: .*\nsystem: /.test(text));
 
 async function run(t: Test, file: string, ...flags: string[]) {
   const folder = t.testdir();
