@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import { parse } from "yaml";
-import { projectRoot } from "../../interfaces/utilities/project.ts";
+import { projectRoot, projectVersion } from "../../interfaces/utilities/project.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { readSystem } from "../../systems/read-system.ts";
 import { callCliIn } from "../testing/call-cli.ts";
@@ -224,7 +224,7 @@ t.test("a workflow for a subfolder is at the top of the repository", async (t) =
 });
 
 const added = (output: string): string[] => /git add (.*)/.exec(output)?.[1]?.split(" ") ?? [];
-const packageFiles = ["package.json", "package-lock.json", "./whitewater-1.2.0.tgz"];
+const packageFiles = ["package.json", "package-lock.json", `./whitewater-${projectVersion}.tgz`];
 
 t.test("init and init ci provide for a client that needs a library", async (t) => {
   const cwd = t.testdir();

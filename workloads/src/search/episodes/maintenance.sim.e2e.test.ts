@@ -222,7 +222,7 @@ t.test("a schedule that would ignore `background` or `load` is rejected", async 
   const cases: [object, RegExp][] = [
     [{ faults: [{ ...inBackground, for: "1s" }] }, /background: needs sequential/],
     [{ script: [inBackground] }, /background: only the script of an entry/],
-    [{ sequential: true, faults: [entry] }, /load: needs optional/],
+    [{ sequential: true, faults: [entry] }, /load: needs `optional: true`/],
   ];
   for (const [nemesis, message] of cases)
     t.throws(() => runVirtualSystem({}, {}, { duration: "30s", nemesis }), message);
