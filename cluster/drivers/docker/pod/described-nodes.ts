@@ -23,6 +23,7 @@ import {
 import { filesLabel, versionLabel } from "./node-versions.ts";
 import type { Holder, PodPlan } from "./pod.ts";
 import type { Container, PodSoftware } from "./pod-software.ts";
+import { withStopSignals } from "./stop-signals.ts";
 
 // A node is described by its system file or Compose service. Its containers join the network namespace of its holder, a
 // container that keeps the node's address while they are replaced.
@@ -69,7 +70,7 @@ export function describedNodes(
       },
       image: id,
       platform,
-      described: withAssertions(plan, holder.node, getsInit ? withStopSignals(changed) : changed),
+      described: withAssertions(plan, holder.node, withStopSignals(changed, getsInit)),
       dataVolume,
       network: {
         HostConfig: {
@@ -170,20 +171,4 @@ async function takesInit(
   return (
     "script" in command || !(await engine.getImage(image).inspect()).Config?.Entrypoint?.length
   );
-}
-
-/**
- * Without `exec`, a stop signal would reach only the script's shell, and a graceful stop would be a kill. So the init process
- * signals the store too, and a trap makes the shell wait for it. A script with a trap of its own would pass the signal twice.
- */
-function withStopSignals(described: NodeContainer): NodeContainer {
-  const { command, env } = described;
-  if (command === null || !("script" in command) || /\b(exec|trap)\s/.test(command.script))
-    return described;
-  return {
-    ...described,
-    // On the same line, so that the shell's errors have the user's line numbers.
-    command: { script: `trap 'wait; exit' TERM INT QUIT; ${command.script}` },
-    env: { TINI_KILL_PROCESS_GROUP: "1", ...env },
-  };
 }

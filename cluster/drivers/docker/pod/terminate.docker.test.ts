@@ -75,21 +75,25 @@ t.test(
   },
 );
 
-t.test(
-  "a store that a script starts without exec gets the signal",
-  await requireDocker(),
-  async (t) => {
-    const store = script.replace("echo ended", "sleep 1; echo ended");
-    const command = { script: "# The store:\nsh /store.sh\necho the script went on" };
-    const files = { "/store.sh": Buffer.from(store) };
-    const containerOf = () => ({ command, prefersInit: true, user: null, env: {}, files });
-    const deployment = { ...options.deployment, containerOf };
-    const cluster = await dockerDriver().boot({ ...options, deployment } as BootOptions);
-    t.teardown(() => cluster.down());
-    while (!(await logOf(cluster)).includes("up"));
+// A node whose I/O is traced has no init process of its own.
+for (const need of ["kill", "trace-io"])
+  t.test(
+    `a store that a script starts without exec gets the signal, in a run with ${need}`,
+    await requireDocker(),
+    async (t) => {
+      const store = script.replace("echo ended", "sleep 1; echo ended");
+      const command = { script: "# The store:\nsh /store.sh\necho the script went on" };
+      const files = { "/store.sh": Buffer.from(store) };
+      const node = { command, prefersInit: true, user: null, env: {}, files, dataPath: "/data" };
+      const containerOf = () => node;
+      const deployment = { ...options.deployment, containerOf };
+      const needs = new Set(["kill", need]);
+      const cluster = await dockerDriver().boot({ ...options, deployment, needs } as BootOptions);
+      t.teardown(() => cluster.down());
+      while (!(await logOf(cluster)).includes("up"));
 
-    await settled((done) => cluster.control.terminate("n1", done));
+      await settled((done) => cluster.control.terminate("n1", done));
 
-    t.match(await logOf(cluster), /ended in order\s*$/);
-  },
-);
+      t.match(await logOf(cluster), /ended in order\s*$/);
+    },
+  );
