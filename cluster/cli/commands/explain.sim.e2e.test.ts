@@ -1,3 +1,4 @@
+import { execa } from "execa";
 import t from "tap";
 import { callCli, callCliIn } from "../testing/call-cli.ts";
 
@@ -32,6 +33,16 @@ t.test("an unknown code is bad input, with a suggestion", async (t) => {
   const { code, stderr } = await callCli("explain", "stale-raed");
   t.equal(code, 64);
   t.match(stderr, "Did you mean stale-read?");
+});
+
+t.test("every check that the source names is explained", async (t) => {
+  const sources = ["cluster", ":!*.test.ts", ":!*/testing/*", ":!*/explain.ts"];
+  const { stdout } = await execa({
+    cwd: new URL("../../..", import.meta.url),
+  })`git grep -hoE ${'checker: "[a-z-]+"'} -- ${sources}`;
+  const names = new Set(stdout.match(/(?<=")[a-z-]+/g));
+  t.ok(names.size > 20);
+  for (const name of names) t.match((await explain(name)).join(), /check/, name);
 });
 
 t.test("every claim and check of a run is explained", async (t) => {

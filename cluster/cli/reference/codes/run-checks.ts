@@ -12,6 +12,16 @@ export const runCheckMeanings: Readonly<Record<string, string>> = {
   suite: "The application's own test suite must pass.",
   "live-check":
     "The run stopped early for an anomaly that the final check did not confirm. Run it again with `--keep-going`.",
+  history:
+    "No check of the stored run can be repeated from its history, because the run ended early or was undecided. Choose one with `--checker` or `--model`.",
+  reads:
+    "After an interrupted start, the requests of `explore.reads` must return what they return after a normal start.",
+  "other-trials":
+    "An exploration has a finding, and also left something else undecided. If a baseline accepts the finding, the run is still `unknown`.",
+  clerks:
+    "The clerks of a lab must run in one process. After a restart, new clerks could reuse the ids of earlier ones, so the run is `unknown`.",
+  "linearizable-errors":
+    "In Maelstrom's `lin-kv`, the errors for a missing key and for a failed precondition must be linearizable too. Maelstrom itself ignores them.",
   "raft-invariants":
     "The traces of a built-in system's nodes must satisfy Raft's invariants, such as one leader for each term.",
   "atomic-commit": "All sites of `two-phase-commit` must follow their votes and the decision.",
