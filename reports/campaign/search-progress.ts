@@ -103,7 +103,6 @@ export function searchInWords(search: SearchProgress): string {
     ...(start.loadMs > 0 ? [totals] : []),
     ...missedInWords(search),
     ...(late === undefined ? [] : [outlookOf(since(late, search))]),
-    ...rareErrorsInWords(search),
   ].join(" ");
 }
 
@@ -116,8 +115,8 @@ function missedInWords({ missedTemplates }: SearchProgress): string[] {
 
 const [rareCountMax, rareListedMax] = [20, 5];
 
-/** No model forbids an error, so only the user can tell that one such as "no such table" is a bug. */
-function rareErrorsInWords({ errors = [] }: SearchProgress): string[] {
+/** No model forbids an error, so only the user knows whether one such as "no such table" is a bug. */
+export function rareErrorsInWords({ errors = [] }: SearchProgress): string[] {
   const rare = errors.filter(({ count }) => count <= rareCountMax).slice(0, rareListedMax);
   const list = rare.map(
     ({ template, count }) => `"${printable(template)}" (${plural(count, "time")})`,
@@ -145,5 +144,5 @@ export function searchesInWords({
 }: {
   readonly searches?: readonly SearchProgress[];
 }): string[] {
-  return searches.map(searchInWords);
+  return searches.flatMap((search) => [searchInWords(search), ...rareErrorsInWords(search)]);
 }

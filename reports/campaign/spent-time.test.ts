@@ -1,5 +1,5 @@
 import t from "tap";
-import { paceOf, timeParts } from "./spent-time.ts";
+import { paceOf, timeInWords, timeParts } from "./spent-time.ts";
 
 t.test(
   "the stages of parallel runs divide the time that is left by canaries and shrinking",
@@ -17,6 +17,7 @@ t.test(
       canaries: 15,
       shrinking: 25,
     });
+    t.match(timeInWords(campaign), [/^startup 10 ms \(10%\), load /]);
     t.same(paceOf(campaign), { jobs: 2, canariesMs: 15 });
   },
 );

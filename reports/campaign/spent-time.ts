@@ -46,12 +46,13 @@ export function timeParts(result: Timed): TimePart[] {
   return parts.filter(({ ms }) => ms >= 1).map(({ name, ms }) => ({ name, ms: Math.round(ms) }));
 }
 
-/** `boots 1.5 min (15%), load 7 min (70%), ...`. Empty if all the time went to one stage. */
+/** `startup 1.5 min (15%), load 7 min (70%), ...`. Empty if all the time went to one stage. */
 export function timeInWords(result: Timed): string[] {
   const parts = timeParts(result);
   const allMs = sumOf(parts.map(({ ms }) => ms));
-  const words = parts.map(
-    ({ name, ms }) => `${name} ${formatDuration(ms)} (${Math.round((100 * ms) / allMs)}%)`,
-  );
+  const words = parts.map(({ name, ms }) => {
+    const label = name === "boots" ? "startup" : name;
+    return `${label} ${formatDuration(ms)} (${Math.round((100 * ms) / allMs)}%)`;
+  });
   return parts.length > 1 ? [words.join(", ")] : [];
 }

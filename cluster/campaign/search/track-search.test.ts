@@ -127,7 +127,7 @@ t.test("the summary names the rare errors of this campaign's clients", async (t)
   await runSearch("errors-1", ["no such table"]);
   const { result } = await runSearch("errors-2", ["no leader", "malformed", "no leader"]);
 
-  t.match(searchesInWords(result), [
+  t.match(searchesInWords(result).slice(1), [
     'The rarest errors of clients were "malformed" (1 time), "no leader" (2 times). If a correct',
   ]);
   t.same(result.searches?.[0]?.errors?.at(-1), { template: "timeout", count: 45, run: "runs" });

@@ -1,11 +1,13 @@
 import type { VNode } from "preact";
 import {
+  rareErrorsInWords,
   type SearchProgress,
   searchInWords,
   searchStart,
 } from "../../../campaign/search-progress.ts";
 import { formatDuration } from "../../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
+import { prose } from "../../shared/prose.tsx";
 import { Section } from "../../shared/table.tsx";
 
 const curves = { situations: "Kinds of fault sequence", templates: "Log templates" } as const;
@@ -18,6 +20,9 @@ export function SearchSection({ searches }: { searches: readonly SearchProgress[
       {searches.map((search, at) => (
         <div key={at}>
           <p>{searchInWords(search)}</p>
+          {rareErrorsInWords(search).map((text) => (
+            <p key={text}>{prose(text)}</p>
+          ))}
           <div class="curves">
             <Curve search={search} of="situations" />
             <Curve search={search} of="templates" />
