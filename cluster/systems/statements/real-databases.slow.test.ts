@@ -27,20 +27,22 @@ ${custom.join("\n")}`;
 }
 
 const servers = [
-  ["postgres", "initdb", startPostgres],
-  ["mysql", "mysqld", startMysql],
+  ["postgres", "initdb", startPostgres, `CAST(\${json([1])} AS json)`],
+  // MariaDB cannot cast to JSON.
+  ["mysql", "mysqld", startMysql, `JSON_EXTRACT(\${json([1])}, '$')`],
 ] as const;
 const big = "9007199254740993";
-const statements = {
+const statementsWith = (json: string) => ({
   create: "CREATE TABLE t (k varchar(9) PRIMARY KEY, v varchar(99))",
-  numbers: `SELECT count(*) AS n, ${big} AS big, 1.50 AS d, CAST(\${json([1])} AS json) AS j FROM t`,
+  numbers: `SELECT count(*) AS n, ${big} AS big, 1.50 AS d, ${json} AS j FROM t`,
   one: "SELECT 1",
   convert: "ALTER TABLE t ENGINE = MyISAM",
-};
+});
 
-for (const [protocol, program, start] of servers) {
+for (const [protocol, program, start, json] of servers) {
   t.test(protocol, { skip: lacks(program) }, async (t) => {
     const ports = [await start(t)];
+    const statements = statementsWith(json);
     const connect = (login: string, more = "") =>
       requestClient(t, more + keysOf(`protocol: ${protocol}, ${login}`, statements), ports);
     const ask = connect(`user: app, password: ${password}`);
@@ -54,7 +56,8 @@ for (const [protocol, program, start] of servers) {
       ["r", "b", null],
     ]);
     t.same(read.value, [write("a").with(0, "r"), ["r", "b", null]]);
-    t.strictSame((await ask("numbers")).value, [{ n: 1, big, d: 1.5, j: [1] }]);
+    const numbers = await ask("numbers");
+    t.strictSame(numbers.value, [{ n: 1, big, d: 1.5, j: [1] }], "exact numbers", { numbers });
 
     const refused = await connect("user: app, password: not-this-one")("numbers");
     t.match(refused, { type: "fail", error: /authentication failed|Access denied/ });
