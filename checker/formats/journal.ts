@@ -1,11 +1,11 @@
 import { refuse } from "../base/errors.ts";
 import { grown } from "../base/grown.ts";
+import { errorsMax, internError } from "../history/names.ts";
 import type { OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { emptyEvent } from "../history/operation-sink.ts";
 import { never, outcomes } from "../history/operations.ts";
 import { leftOut } from "../history/operations-builder.ts";
 import { refusals } from "../history/pairing.ts";
-import { observations } from "../history/served.ts";
 
 /** Codes of the kinds of lines. */
 export const lineTypes = { invoke: 0, ok: 1, fail: 2, info: 3 } as const;
@@ -16,8 +16,6 @@ const retired = -2;
 
 /** Processes with lower numbers are stored directly in arrays. */
 const denseMax = 2 ** 22;
-/** Beyond this many distinct errors, purely informational ones are merged so that they fit the column. */
-const errorsMax = 240;
 
 /**
  * Pairs the lines of a history that has separate call and return lines, and passes them to a sink. Throws `HistoryError` if
@@ -89,10 +87,7 @@ export class Journal {
 
   /** The id of an error. */
   errorOf(text: string): number {
-    const { errors } = this.#sink;
-    const isFull =
-      errors.list.length >= errorsMax && !observations.has(text) && text !== "ErrMaybe";
-    return errors.intern(isFull ? "(another error)" : text);
+    return internError(this.#sink.errors, text);
   }
 
   /** Like `errorOf`, for plain ASCII bytes. */

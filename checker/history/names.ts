@@ -1,6 +1,7 @@
 import { HistoryError } from "../base/errors.ts";
 import { int32Max } from "../base/numbers.ts";
 import { textOfUtf8 } from "../base/utf8.ts";
+import { observations } from "./served.ts";
 import { TextTable } from "./text-table.ts";
 
 /** Names of functions, keys, errors or nodes, numbered in order of appearance. */
@@ -42,6 +43,15 @@ export class Names {
     }
     return id;
   }
+}
+
+/** Beyond this many distinct errors, purely informational ones are merged so that they fit the column. */
+export const errorsMax = 240;
+
+/** The id of an error in a sink's table of errors. */
+export function internError(errors: Names, text: string): number {
+  const isFull = errors.list.length >= errorsMax && !observations.has(text) && text !== "ErrMaybe";
+  return errors.intern(isFull ? "(another error)" : text);
 }
 
 /** The name tables of a sink. Each is limited to the ids that its column can hold. */

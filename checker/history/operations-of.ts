@@ -1,5 +1,6 @@
 import { isSameJson } from "../base/json.ts";
 import type { Op } from "./history.ts";
+import { internError } from "./names.ts";
 import type { Operation } from "./operation.ts";
 import { never, type Operations, outcomes } from "./operations.ts";
 import { leftOut, OperationsBuilder } from "./operations-builder.ts";
@@ -23,7 +24,7 @@ export function toColumns(list: Iterable<Operation>, ops: readonly Op[] = []): O
     if (operation.key !== undefined) builder.key[row] = builder.keys.intern(operation.key);
     builder.setInput(row, operation.input);
     builder.setOutput(row, operation.output);
-    builder.error[row] = builder.errors.intern(operation.error ?? "");
+    builder.error[row] = internError(builder.errors, operation.error ?? "");
     builder.outcome[row] = outcomes[operation.outcome];
     builder.call[row] = operation.call;
     builder.return[row] = operation.return === Infinity ? never : operation.return;
