@@ -80,6 +80,7 @@ async function readCompared(of: {
       runDir: null,
       digest: await readDigest(of.folder, result),
       ...(environment.length === 0 ? {} : { environment: environment.join("; ") }),
+      ...(result.interrupted && { interrupted: true }),
     },
   };
 }

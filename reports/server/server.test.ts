@@ -180,6 +180,12 @@ t.test("the pages of the server run their own script only", async (t) => {
   t.match(listing, { campaigns: [{ name: "nightly" }] });
 });
 
+t.test("a comparison knows that a run was interrupted", async (t) => {
+  mkdirSync(join(store, "cut"));
+  writeFileSync(join(store, "cut/result.json"), JSON.stringify({ ...result, interrupted: true }));
+  t.match((await raw("/compare?a=plain&b=cut")).body, '"interrupted":true');
+});
+
 t.test("a live page receives the runs that it does not have yet", async (t) => {
   const live = join(store, "live");
   mkdirSync(live);
