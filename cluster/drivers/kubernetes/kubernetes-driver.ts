@@ -76,6 +76,7 @@ export function kubernetesDriver(
   };
 }
 
+/** False for a user who may not list the nodes, because nearly all clusters have a supported architecture. */
 async function hasOtherArchitecture(context: string): Promise<boolean> {
   const selector = `kubernetes.io/arch notin (${supportedArchitectures.join(",")})`;
   const others = ["get", "nodes", `--selector=${selector}`, "--output=name"];
