@@ -3,6 +3,7 @@ import { appendFileSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { inflateRawSync } from "node:zlib";
 import t from "tap";
 import { isAllowedHost } from "./host.ts";
 import { serveStore } from "./server.ts";
@@ -183,7 +184,10 @@ t.test("the pages of the server run their own script only", async (t) => {
 t.test("a comparison knows that a run was interrupted", async (t) => {
   mkdirSync(join(store, "cut"));
   writeFileSync(join(store, "cut/result.json"), JSON.stringify({ ...result, interrupted: true }));
-  t.match((await raw("/compare?a=plain&b=cut")).body, '"interrupted":true');
+  const page = await (await fetch(`${server.url}compare?a=plain&b=cut`)).text();
+  const [, packed = ""] = /"packed":"(.*?)"/.exec(page) ?? [];
+  const { left, right } = JSON.parse(String(inflateRawSync(Buffer.from(packed, "base64"))));
+  t.same([left.run.interrupted, right.run.interrupted], [undefined, true]);
 });
 
 t.test("a live page receives the runs that it does not have yet", async (t) => {
