@@ -67,6 +67,8 @@ export type Completion = CustomFields & {
   readonly isUnsent?: true;
   /** For `onlyLogsIn`: those named values of the login that are ids. */
   readonly ids?: Readonly<Record<string, string>> | undefined;
+  /** For `onlyLogsIn`: the login or its sign-up got status 429. */
+  readonly isLimited?: true;
   /** The node that responded, or the last node that was tried. */
   readonly node?: NodeName;
   readonly shard?: string;

@@ -120,6 +120,8 @@ t.test("a failure says how the system kept its user out", async (t) => {
   ] as const) {
     [loginStatus, status] = [ofLogin, ofPost];
     t.equal((await invoke({ f: "post" })).accessError, expected, `${ofLogin}, then ${ofPost}`);
+    if (ofLogin !== 200)
+      t.equal((await invoke({ f: "post", onlyLogsIn: true })).isLimited ?? false, ofLogin === 429);
   }
 });
 

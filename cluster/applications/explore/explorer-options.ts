@@ -50,6 +50,5 @@ export type ExplorerOptions = SenderOptions & {
   /** The place of a statement in its caller's sources, if those are at hand. */
   readonly findStatement?: (call: SeenCall) => string | undefined;
   bootAgain(): Routine<string | undefined>;
-  isOver(): boolean;
   onProgress(line: string): void;
 };

@@ -31,11 +31,19 @@ export class LoginError extends Error {
   readonly code: "refused" | "misrouted" | "failed";
   /** For the history. Undefined for a sign-up, and for a request that was not sent. */
   readonly accessError: Op["accessError"];
+  /** The response had status 429. */
+  readonly isLimited: boolean;
 
-  constructor(message: string, code: LoginError["code"], accessError?: Op["accessError"]) {
+  constructor(
+    message: string,
+    code: LoginError["code"],
+    accessError?: Op["accessError"],
+    isLimited = false,
+  ) {
     super(hideSecrets(message));
     this.code = code;
     this.accessError = accessError;
+    this.isLimited = isLimited;
   }
 }
 
@@ -101,7 +109,8 @@ async function sendOne(request: LoginRequest, attempt: Attempt, position: number
   const { outcome, url } = end;
   const failure = (code: LoginError["code"], message: string, isRejection = false) => {
     const accessError = isRejection ? "login-rejected" : "login-failed";
-    return new LoginError(message, code, what === "login" ? accessError : undefined);
+    const isLimited = code === "failed" && isRejection;
+    return new LoginError(message, code, what === "login" ? accessError : undefined, isLimited);
   };
   if (outcome.kind !== "answer") throw failure("failed", `${what} failed: ${outcome.error}`);
   if (what === "login" && url !== null && "path" in filled) {

@@ -19,6 +19,7 @@ import { hideTokens } from "../system-secrets.ts";
 import { Connections } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import { type Answer, callValues, isTransient, parseBody, type Values } from "./http-messages.ts";
+import type { LoginError } from "./login.ts";
 import {
   type Attempt,
   accessErrorOf,
@@ -241,7 +242,8 @@ async function logIn(sender: Sender): Promise<Completion> {
     const ids = session && sender.sessions?.idsOf(session);
     return { type: "ok", value: Object(session?.values["user"]).name, ids };
   } catch (error) {
-    return { type: "fail", error: hideSecrets((error as Error).message) };
+    const { message, isLimited } = error as LoginError;
+    return { type: "fail", error: hideSecrets(message), ...(isLimited && { isLimited }) };
   }
 }
 

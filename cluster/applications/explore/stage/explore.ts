@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import type { Observation } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { CommandRecord } from "../../../../workloads/src/clients/run-lines.ts";
-import { backlogLimits, drainDefaultMs } from "../../../interfaces/timeouts.ts";
+import { backlogLimits, defaultStartMs, drainDefaultMs } from "../../../interfaces/timeouts.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import type { StagesOptions, TrialAccess } from "../../../run/lifecycle/stages/stages-options.ts";
 import { describeCommand, holds } from "../../../run/verdict/checks/check-commands.ts";
@@ -35,7 +35,11 @@ export function* explore(options: ExploreOptions): Routine {
   const { explorable, customOperations, commandChecks, timeouts } = system;
   assert(explorable !== undefined, "planning accepts only a system file");
   const { drained = [], invariants = [] } = commandChecks ?? {};
-  const { drainMs = drainDefaultMs, restartMs = 0 } = timeouts ?? {};
+  const {
+    drainMs = drainDefaultMs,
+    restartMs = 0,
+    startMs = defaultStartMs.plain,
+  } = timeouts ?? {};
   const commands = explorable.commands.map((one) => ({ ...one, place: one.name, expect: "" }));
   const values = new TrialValues(distinctionOf(system));
   let checked: CommandRecord[] = [];
@@ -72,6 +76,7 @@ export function* explore(options: ExploreOptions): Routine {
     mayOverrun: workload.endsWithSchedule === true,
     drainMs,
     restartMs,
+    startMs,
     recoveryMs: actors.recoveryMs,
     recorder: actors.recorder,
     calls: callAccess(options, restartMs),

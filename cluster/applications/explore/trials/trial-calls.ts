@@ -6,10 +6,11 @@ import {
   type PlannedPair,
   type TrialCall,
 } from "porcupine-ts/internal";
-import { type Routine, resultOf } from "../../../../nemesis/actor/interpreter.ts";
+import { type Routine, resultOf, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { newLine, type Recorder } from "../../../../workloads/src/clients/recorder.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
 import type { Client, Completion, Invocation } from "../../../interfaces/system.ts";
+import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { observationOf, responseOf } from "./responses.ts";
 import type { OwnCall, TrialContext } from "./trial-objects.ts";
 import type { TrialRead } from "./trial-reads.ts";
@@ -17,9 +18,11 @@ import type { TrialRead } from "./trial-reads.ts";
 export type SenderOptions = TrialContext & {
   readonly clock: Clock;
   readonly recoveryMs: number;
+  readonly startMs: number;
   readonly recorder: Recorder;
   /** Opens a client of the entry's replica with this number, modulo their count. */
   readonly openClient: (replica: number, process: number) => Client;
+  isOver(): boolean;
 };
 
 export type Sent = {
@@ -37,6 +40,9 @@ export type Via = readonly [slot: number, replica: number];
 /** A timeout would only leave its trial undecided, so a call gets at least this long. */
 export const timeoutMinMs = 10_000;
 
+/** Between two logins that meet a rate limit, which may count refused attempts too. */
+const limitedMs = 5000;
+
 const seededAdvice =
   ". It has worked before, so it may have used up seeded data. Add a step that makes its object, such as a command with `in` and `run`";
 
@@ -48,6 +54,8 @@ export class TrialCalls {
   readonly #options: SenderOptions;
   readonly #clients = new Map<string, { readonly client: Client; readonly process: number }>();
   #processCount = 0;
+  /** Runs while a rate limit refuses the logins. */
+  #limit: Deadline | undefined;
 
   constructor(options: SenderOptions) {
     this.#options = options;
@@ -120,9 +128,17 @@ export class TrialCalls {
     return { call, tookMs, problem: undefined };
   }
 
-  /** Returns the completion, whose value is the user's name. */
-  logIn(f: string, user: number): Routine<Completion> {
-    return this.#send({ f, user, onlyLogsIn: true }, [0, 0]);
+  /** Returns the completion, whose value is the user's name. A rate limit is no outage, unless it outlasts `timeouts.start`. */
+  *logIn(f: string, user: number): Routine<Completion> {
+    const { clock, startMs, isOver } = this.#options;
+    for (;;) {
+      const end = yield* this.#send({ f, user, onlyLogsIn: true }, [0, 0]);
+      this.#limit = end.isLimited && (this.#limit ?? new Deadline(clock, startMs));
+      if (!this.#limit || isOver()) return end;
+      if (this.#limit.isDue())
+        return { ...end, error: `${end.error}. Turn off the limit on logins and sign-ups` };
+      yield* sleep(limitedMs);
+    }
   }
 
   *invoke(invocation: Invocation, via: Via): Routine<Completion> {
