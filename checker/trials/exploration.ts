@@ -162,14 +162,15 @@ export class Exploration {
   }
 
   compare(pair: PlannedPair): PairComparison {
-    const { undone, needed, unresolved, ...learned } = this.#learn(pair);
+    const races = this.#observed(pair, false);
+    const { undone, needed, unresolved, ...learned } = this.#learn(pair, races);
     const pairContext = pairContextOf({
       pair,
       plan: this.plan,
       learned,
       isIgnored: this.ignoredIn(pair),
     });
-    const tests = [...undone, ...this.#observed(pair, false)].sort((a, b) => a.id - b.id);
+    const tests = [...undone, ...races].sort((a, b) => a.id - b.id);
     return { ...compareTrials(tests, pairContext), needed, unresolved };
   }
 
@@ -226,8 +227,11 @@ export class Exploration {
     return differences(state, after.state).filter((one) => !isIgnored(one));
   }
 
-  #learn(pair: PlannedPair): LearnedControls & Omit<SortedControls, "legal"> {
-    const { legal, ...others } = sortControls(this.#observed(pair, true), pair, this.plan);
+  #learn(
+    pair: PlannedPair,
+    races: readonly ObservedTrial[] = this.#observed(pair, false),
+  ): LearnedControls & Omit<SortedControls, "legal"> {
+    const { legal, ...others } = sortControls(this.#observed(pair, true), races, pair, this.plan);
     const learned = learn(legal);
     this.#varying.set(pair.name, learned.varying);
     for (const [field, { read, path }] of learned.fields) {

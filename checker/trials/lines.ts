@@ -74,7 +74,7 @@ export type Schedule = {
   readonly order: string;
   /** Each starts this long after the one before. */
   readonly offsetMs?: number;
-  /** The second starts once the background work of the first has had time to end. */
+  /** The last starts once the background work of the requests before it has had time to end. */
   readonly isAfterWork?: true;
   /** An extra snapshot follows right after the last response. */
   readonly isReadAtOnce?: true;

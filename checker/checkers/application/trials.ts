@@ -162,11 +162,15 @@ function witnessesIn(stats: ExplorationStats, unfinished: readonly string[]) {
     return some[0] ? `${lack} ${some.join(", ")}` : [];
   });
   const brief = pairs.filter(({ name, status }) => status === "held" && unfinished.includes(name));
+  const hasWork = pairs.some((pair) => pair.trials > 0 && pair.roles?.includes("work"));
   const pairGaps = [
     whatIsUntested(pairs, "pair") ?? [],
     whatIsUntested(orders, "forced order") ?? [],
     lateWriters[0]
       ? `no order held the writes after the response of ${lateWriters.join(", ")}`
+      : [],
+    hasWork || lateWriters[0]
+      ? "it was not checked whether a late write undoes a value in every order, or one that both requests set"
       : [],
     brief[0]
       ? `the budget cut short the races of ${plural(brief.length, "tested pair")}, such as ${brief[0].name}`

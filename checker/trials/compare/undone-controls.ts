@@ -1,57 +1,74 @@
-// A control sends its second request right after the response to the first, so it still races with the first one's background work.
-// If that work undoes the second request, the control would make the loss legal. This file finds such controls, which then count
-// as trials. An order such as `10` names the actors of a control, and a mark is the placeholder of a unique value.
+// A control sends each request right after the response to the one before, so it still races with that one's background work.
+// If that work undoes the request, the control would make the loss legal. This file finds such controls, which then count as
+// trials. An order such as `10` names the actors of a control, and a probe is a control that is also read right after its last
+// response.
 import {
-  type Actor,
   type ExplorationLine,
   type PlannedPair,
+  roleOf,
   type Schedule,
   writesOf,
 } from "../lines.ts";
-import { fieldOf, placesWithin, type State } from "../normalize/places.ts";
-import { marksOf } from "../normalize/values.ts";
-import { marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
+import type { State } from "../normalize/places.ts";
+import { type ObservedTrial, type Order, orderOf } from "./controls.ts";
+import {
+  lacks,
+  otherSuspects,
+  plainOf,
+  type Suspect,
+  setupValuesIn,
+  succeeded,
+  uniqueSuspects,
+} from "./suspects.ts";
 
 export type SortedControls = {
   readonly legal: readonly ObservedTrial[];
   readonly undone: readonly ObservedTrial[];
-  /** The further controls that would show whether a missing value was undone. */
+  /** The further controls that would show whether a value was undone. */
   readonly needed: readonly Schedule[];
-  /** Never empty while a control is needed. The pair cannot pass with one of these. */
+  /** The pair cannot pass with one of these. */
   readonly unresolved: readonly Suspicion[];
 };
 
-/** A value that a control may have lost. To decide that takes another control, an answer after the work, or a read in time. */
-type Suspicion = {
-  readonly control: ObservedTrial;
-  readonly value: Shown;
-  readonly lack: "control" | "answer" | "read";
+/**
+ * A value that a control may have lost. To decide that takes another control, an answer after the work, a read in time, or an order
+ * that the setup does not allow.
+ */
+type Suspicion = Omit<Suspect, "missing"> & {
+  readonly lack: "control" | "answer" | "read" | "order";
 };
 
+type Decision = Omit<SortedControls, "legal">;
 type Probe = ObservedTrial & { readonly atOnce: State };
-
-/** A unique value of an actor, in a field that shows it. */
-type Shown = { readonly read: string; readonly field: string; readonly mark: string };
 
 /** As many as any order needs to show which fields vary. */
 const waitingMin = 2;
-/** A probe is a control that is also read right after its last response. One may miss the late write by chance. */
+/** One probe may miss the late write by chance. */
 const probesMax = 3;
 
 export function sortControls(
   all: readonly ObservedTrial[],
+  tests: readonly ObservedTrial[],
   pair: PlannedPair,
   { seeksLateWrites = false }: ExplorationLine,
 ): SortedControls {
   const isOfWrites = pair.kind === "race" && writesOf(pair).length === 2;
-  const orders = isOfWrites ? ["01", "10"].map((one) => undoneIn(one, all, seeksLateWrites)) : [];
-  const undone = orders.flatMap((one) => one.undone);
+  const decisions = (isOfWrites ? ["01", "10"] : []).map((order) => {
+    const others = seeksLateWrites ? otherSuspects(order, all, tests) : [];
+    return decide([...uniqueSuspects(order, all), ...others], order, all, seeksLateWrites);
+  });
+  const undone = decisions.flatMap((one) => one.undone);
   // A wait that has changed nothing, or an extra read, must not make the other controls of its order seem to vary.
   const isLegal = (control: ObservedTrial) =>
     control.schedule?.isAfterWork
       ? undone.some((one) => orderOf(one) === orderOf(control))
       : !control.atOnce && !undone.some(({ id }) => id === control.id);
-  const pursued = seeksLateWrites ? orders : [];
+  // A pair with a worker pauses the work of its setup.
+  const slots = pair.kind === "sweep" || pair.roles?.includes("work") ? [] : [0, 1];
+  const writes = slots.filter((slot) => roleOf(pair, slot) === "write");
+  const pursued = seeksLateWrites
+    ? [...decisions, ...writes.map((slot) => undoneBySetup(`${slot}`, all))]
+    : [];
   return {
     legal: all.filter(isLegal),
     undone,
@@ -61,112 +78,117 @@ export function sortControls(
 }
 
 /**
- * A control is undone if a field lacks a value of its last request, although three other controls keep that value. Each rules out
- * a correct application: the other order a job that replaces or purges the value, the request alone a field that only copies
- * it, and a control that waits for the background work a request that the first one has turned into a no-op. The work may also
- * end such a no-op, so a probe must show that the value was there.
+ * A control is undone if it lacks a value of its last request, although three other controls rule out a correct application: the
+ * other order a job that replaces or purges the value, the request alone a field that only copies it, and a control that waits
+ * for the background work a request that the first one has turned into a no-op. The work may also end such a no-op, so a probe
+ * must show that the value was there.
  */
-function undoneIn(
+function decide(
+  suspects: readonly Suspect[],
   order: Order,
   all: readonly ObservedTrial[],
   needsProbe: boolean,
-): Omit<SortedControls, "legal"> {
-  const [first = "", last = ""] = order;
-  const controlsOf = (wanted: Order) =>
-    all.filter((one) => orderOf(one) === wanted && !one.schedule?.isAfterWork && succeeded(one));
-  const plainOf = (wanted: Order) => controlsOf(wanted).filter(({ atOnce }) => !atOnce);
-  const [reversed, alone] = [plainOf(last + first), plainOf(last)];
-  const suspects = plainOf(order).flatMap((control) =>
-    reversed.flatMap((other) => missingFrom(control, other)).map((value) => ({ control, value })),
-  );
-  if (suspects[0] && !alone[0]) return pending(suspects, "control", [{ order: last }]);
+): Decision {
+  const early = suspects.filter(({ missing }) => missing[0]);
+  const missing = early.flatMap((one) => one.missing);
+  const next = [...new Map(missing.map((one) => [one.order, one])).values()];
+  const open = suspects.filter((one) => !early.includes(one));
+  const { undone, needed, unresolved } = afterWork(open, order, all, needsProbe);
+  const before = pending(early, "control", next);
+  return {
+    undone,
+    needed: [...before.needed, ...needed],
+    unresolved: [...unresolved, ...before.unresolved],
+  };
+}
 
-  const open = suspects.filter(({ value }) => alone.some((one) => shows(one, value)));
-  const waited = all.filter((one) => orderOf(one) === order && one.schedule?.isAfterWork);
-  const waiting = waited.filter(({ calls }) => calls.every(({ outcome }) => outcome !== "error"));
-  const wait = { order, isAfterWork: true } as const;
-  // The wait is long, and a value in an early snapshot may only be late.
-  if (!waiting[0] && open.some(({ control }) => control.isSettled))
-    return pending(open, waited[0] ? "answer" : "control", [wait]);
+function afterWork(
+  open: readonly Suspect[],
+  order: Order,
+  all: readonly ObservedTrial[],
+  needsProbe: boolean,
+): Decision {
+  const { waiting, unwaited } = waitsIn(order, all, open);
+  if (unwaited) return unwaited;
 
   // If the request is rejected after the work, it may have been no mere no-op before it.
   const kept = open.filter(({ value }) =>
-    waiting.some((one) => !succeeded(one) || shows(one, value)),
+    waiting.some((one) => !succeeded(one) || value.isIn(one)),
   );
-  const probes = controlsOf(order).filter(isProbe);
-  const lost = kept.filter(({ value }) => !needsProbe || probes.some((one) => loses(one, value)));
+  const probes = probesIn(order, all);
+  const lost = kept.filter(
+    ({ value }) =>
+      !needsProbe || probes.some((one) => value.isIn(atOnce(one)) && lacks(one, value)),
+  );
   if (lost[0]) {
     const lateWrite = waiting.find((one) => one.lateWrite)?.lateWrite;
     const undone = [...new Set(lost.map(({ control }) => control))].map(
       (control): ObservedTrial => ({ ...control, isUndone: true, ...(lateWrite && { lateWrite }) }),
     );
     const isShort = waiting.length < waitingMin;
-    return { ...pending(isShort ? lost : [], "control", [wait]), undone };
+    return { ...pending(isShort ? lost : [], "control", [{ order, isAfterWork: true }]), undone };
   }
   // A read without the value proves nothing, because it may have come from a cache or after the work.
   return pending(kept, "read", probes.length < probesMax ? [{ order, isReadAtOnce: true }] : []);
+}
+
+/**
+ * The work of the setup can undo a request in all controls alike, so each request that is tried on its own also gets a probe. A
+ * value of the setup is suspect if it is there before the request, gone right after it, and back later, unless it also comes back
+ * in a control that waits. No order puts the request before its setup, so none can show whether that is intended.
+ */
+function undoneBySetup(order: Order, all: readonly ObservedTrial[]): Decision {
+  const [probes, starts] = [probesIn(order, all), probesIn("", all)];
+  const isTried = plainOf(order, all)[0] && plainOf("", all)[0];
+  if (isTried && !probes[0])
+    return { undone: [], needed: [{ order, isReadAtOnce: true }], unresolved: [] };
+
+  const back = probes.flatMap((control) =>
+    setupValuesIn(control)
+      .filter((value) => lacks(atOnce(control), value))
+      .map((value) => ({ control, value })),
+  );
+  if (!starts[0]) return pending(back, "control", [{ order: "", isReadAtOnce: true }]);
+  const restored = back.filter(({ value }) => starts.map(atOnce).some(value.isIn));
+  const { waiting, unwaited } = waitsIn(order, all, restored);
+  const lost = restored.filter(({ value }) =>
+    waiting.some((one) => !succeeded(one) || lacks(one, value)),
+  );
+  return unwaited ?? pending(lost, "order", []);
 }
 
 function pending(
   suspects: readonly Omit<Suspicion, "lack">[],
   lack: Suspicion["lack"],
   needed: readonly Schedule[],
-): Omit<SortedControls, "legal"> {
-  const unresolved = suspects.map((one) => ({ ...one, lack }));
+): Decision {
+  const unresolved = suspects.map(({ control, value }) => ({ control, value, lack }));
   return { undone: [], needed: suspects[0] ? needed : [], unresolved };
 }
 
-function loses(probe: Probe, value: Shown): boolean {
-  return shows({ state: probe.atOnce }, value) && lacks(probe, value);
+/** The controls that waited and got an answer. `unwaited` asks for the first one. */
+function waitsIn(
+  order: Order,
+  all: readonly ObservedTrial[],
+  suspects: readonly Omit<Suspicion, "lack">[],
+) {
+  const waited = all.filter((one) => orderOf(one) === order && one.schedule?.isAfterWork);
+  const waiting = waited.filter(({ calls }) => calls.every(({ outcome }) => outcome !== "error"));
+  // The wait is long, and a value in an early snapshot may only be late.
+  const isDue = !waiting[0] && suspects.some(({ control }) => control.isSettled);
+  const lack = waited[0] ? "answer" : "control";
+  return {
+    waiting,
+    unwaited: isDue ? pending(suspects, lack, [{ order, isAfterWork: true }]) : undefined,
+  };
 }
 
-function isProbe(control: ObservedTrial): control is Probe {
-  return control.atOnce !== undefined;
-}
-
-/** The values of a control's last request that only the other order has. If both write a field, either may rightly win it. */
-function missingFrom(control: ObservedTrial, reversed: ObservedTrial): Shown[] {
-  const [first = 0, last = 0] = control.calls.map(({ slot }) => slot);
-  const isContested = ({ field }: Shown) =>
-    shownOf(control, first).some((one) => one.field === field && !shows(reversed, one));
-  return shownOf(reversed, last).filter((one) => lacks(control, one) && !isContested(one));
-}
-
-function lacks(control: ObservedTrial, value: Shown): boolean {
-  const { read } = value;
-  // A list of all objects may have dropped the whole trial.
-  const hasTrial = control.reads[read]?.isOwn || marksIn(control, read).length > 0;
-  return control.state.has(read) && hasTrial && !shows(control, value);
-}
-
-/** Without the effects at stand-ins, which nothing can undo. */
-function shownOf(control: ObservedTrial, slot: number): Shown[] {
-  const prefix = `‹${labelOf(control, slot)}.`;
-  return [...control.state.keys()]
-    .filter((read) => !control.reads[read]?.promisedBy)
-    .flatMap((read) => shownIn(control, read))
-    .filter(({ mark }) => mark.startsWith(prefix));
-}
-
-function shownIn({ state }: Pick<ObservedTrial, "state">, read: string): Shown[] {
-  return placesWithin(state, { read, path: [] }).flatMap((place) =>
-    marksOf(place.values).map((mark) => ({ read, field: fieldOf(place), mark })),
+function probesIn(order: Order, all: readonly ObservedTrial[]): Probe[] {
+  return all.filter(
+    (one): one is Probe => one.atOnce !== undefined && orderOf(one) === order && succeeded(one),
   );
 }
 
-function shows(control: Pick<ObservedTrial, "state">, { read, field, mark }: Shown): boolean {
-  return shownIn(control, read).some((one) => one.field === field && one.mark === mark);
-}
-
-/** The name of an actor in its marks. The earlier requests of the same operation give it a number, as in `rename#2`. */
-function labelOf({ scenario }: ObservedTrial, slot: number): string {
-  const { setup = [], actors = [] } = scenario ?? {};
-  const stepsOf = ({ f, steps = [] }: Actor) => [...steps, f];
-  const all = [...setup, ...actors.slice(0, slot + 1).flatMap(stepsOf)];
-  const count = all.filter((f) => f === all.at(-1)).length;
-  return count > 1 ? `${all.at(-1)}#${count}` : `${all.at(-1)}`;
-}
-
-function succeeded({ calls }: ObservedTrial): boolean {
-  return calls.every(({ outcome, isAmbiguous }) => outcome === "ok" && !isAmbiguous);
+function atOnce(probe: Probe): ObservedTrial {
+  return { ...probe, state: probe.atOnce };
 }

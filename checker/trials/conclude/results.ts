@@ -112,7 +112,7 @@ export function resultsOf(run: ExplorationRun, findings: readonly Occurrence[]):
         causes,
         ...(!ofControls.includes(code) && {
           scenarios: causes.slice(0, scenariosMax).map((cause) => {
-            const trial = trials.get(cause)?.[0];
+            const trial = tests.get(cause)?.find((one) => one.isUndone) ?? trials.get(cause)?.[0];
             return trial ? describeCause(trial, exploration) : `${cause} was tried`;
           }),
         }),
@@ -208,7 +208,9 @@ function openIn(comparison: Comparison, { exploration, end }: ExplorationRun): O
 /** A control that may have lost a value would make the same loss legal in each trial. */
 function suspicionsIn({ pair, unresolved }: PairComparison): Occurrence[] {
   return unresolved.slice(0, 1).map(({ control, value, lack }) => {
-    const [first, last] = control.calls.map(({ slot }) => actorName(pair, slot));
+    const [last, first = "its setup"] = control.calls
+      .map(({ slot }) => actorName(pair, slot))
+      .reverse();
     const [reason, advice] = {
       control: ["too few controls have completed to decide that", undefined],
       answer: [`${last} got an error after that work`, "Look for that error in the service's log"],
@@ -216,11 +218,15 @@ function suspicionsIn({ pair, unresolved }: PairComparison): Occurrence[] {
         "no read shows whether the value was ever stored",
         `Check whether ${last} stores its value while that work is pending`,
       ],
+      order: [
+        `no control can show whether that is intended: an older value came back, unless ${last} waited for that work`,
+        "Look for a job that saves data that it read before the request",
+      ],
     }[lack];
     return {
       code: "not-compared",
       name: `not-compared, ${pair.name}`,
-      text: `${readInWords(value.read)} lacks a value of ${last}, which the background work of ${first} may have undone, but ${reason}`,
+      text: `${readInWords(value.read)} lacks ${control.calls[1] ? "a value" : "a change"} of ${last}, which the background work of ${first} may have undone, but ${reason}`,
       advice,
       cause: pair.name,
     };

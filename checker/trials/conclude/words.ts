@@ -97,7 +97,9 @@ export function describeCause(trial: Trial, exploration: Exploration): string {
 
 function describeUndone({ calls, lateWrite }: Trial, pair: PlannedPair): string {
   const [first, last] = calls.map(({ slot }) => actorName(pair, slot));
-  const work = lateWrite ? `its late write ${lateWrite}` : "the end of its background work";
+  const work = lateWrite
+    ? `its late write ${lateWrite}`
+    : "the end of its background work or that of the setup";
   return `${last} ran after the response to ${first}, and before ${work}`;
 }
 

@@ -2,7 +2,14 @@ import type { TrialLine } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
 import { sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Row } from "./testing/database.ts";
-import { exploreFeature, type Feature, hasText, ok, type Route } from "./testing/framework.ts";
+import {
+  exploreFeature,
+  type Feature,
+  hasText,
+  ok,
+  type Request,
+  type Route,
+} from "./testing/framework.ts";
 import { run } from "./testing/run-feature.ts";
 import { documentStore, exploreGenerated } from "./testing/survey.ts";
 
@@ -22,11 +29,12 @@ const wholeRow: Job = (read, text) => ({ ...read, names: [text] });
 const ownField: Job = (_, text) => ({ names: [text] });
 
 /**
- * `render` responds at once, and its job follows after 300 ms or more, unless the thing already has one in the queue. `rename`
+ * `render` responds at once, and its job follows after 300 ms or more, unless the thing already has one pending. `rename`
  * skips a thing that does not match `renamed`.
  */
 function renders(job: Job, steps = ["rename", "render"], renamed: Partial<Row> = {}): Feature {
   const jobs: [Row, string][] = [];
+  const pending = new Set<number>();
   return {
     steps: Object.fromEntries(steps.map((name) => [name, hasText])),
     routes: {
@@ -35,15 +43,18 @@ function renders(job: Job, steps = ["rename", "render"], renamed: Partial<Row> =
       },
       *render({ sql, id, text }) {
         const [row] = yield* sql.select("things", { id });
-        if (!jobs.some(([one]) => one.id === id)) jobs.push([row as Row, text]);
+        if (!pending.has(id)) jobs.push([row as Row, text]);
+        pending.add(id);
         return ok;
       },
     },
     *poll(sql) {
       const due = jobs.splice(0);
       if (due[0]) yield* sleep(300);
-      for (const [row, text] of due)
+      for (const [row, text] of due) {
         yield* sql.update("things", { id: row.id }, () => job(row, text));
+        pending.delete(row.id);
+      }
     },
   };
 }
@@ -79,6 +90,41 @@ function refusesAfterJob(status: number): Feature {
   return { ...feature, routes: { ...feature.routes, rename } };
 }
 
+/** `set` changes the thing without a unique value. */
+function withSet(feature: Feature, change: (row: Row) => Partial<Row>, takesMs = 0): Feature {
+  function* set({ sql, id }: Request) {
+    yield* sleep(takesMs);
+    return (yield* sql.update("things", { id }, change)) && ok;
+  }
+  return { ...feature, steps: { ...feature.steps, set: {} }, routes: { ...feature.routes, set } };
+}
+
+/** The job belongs to `create`. It reads the thing after `readsMs`, and writes 400 ms later. */
+function createsLate(job: Job, readsMs = 0): Feature {
+  const due: Row[] = [];
+  const { steps = {}, routes } = renders(job, ["rename"]);
+  return {
+    steps,
+    routes: {
+      ...routes,
+      *create({ sql, text }) {
+        const [row] = yield* sql.insert("things", { text });
+        due.push(row as Row);
+        return { body: row?.id };
+      },
+    },
+    *poll(sql) {
+      const rows = due.splice(0);
+      if (!rows[0]) return;
+      yield* sleep(readsMs);
+      for (const [at, { id }] of readsMs ? rows.entries() : [])
+        rows[at] = (yield* sql.select("things", { id }))[0] as Row;
+      yield* sleep(400);
+      for (const row of rows) yield* sql.update("things", { id: row.id }, () => job(row, row.text));
+    },
+  };
+}
+
 function outcomeOf(t: Test, feature: Feature, pair: string) {
   const { verdict, trials } = run(t, feature, pair);
   return { verdict, waits: trials.filter(({ schedule }) => schedule?.isAfterWork).length };
@@ -103,6 +149,80 @@ for (const steps of [
     );
     t.equal(run(t, renders(ownField, steps)).verdict, "valid");
   });
+
+t.test("a late write must not undo a status or a count", async (t) => {
+  const approve = () => ({ state: "approved" });
+  const add = ({ count }: Row) => ({ count: count + 1 });
+  const counting = (job: Job): Feature => {
+    const feature = renders(job, ["render"]);
+    function* render(request: Request) {
+      yield* request.sql.update("things", { id: request.id }, add);
+      return yield* (feature.routes["render"] as Route)(request);
+    }
+    return withSet({ ...feature, routes: { render } }, add);
+  };
+  const cases = {
+    "body.state": (job: Job) => withSet(renders(job, ["render"]), approve),
+    "body.count": counting,
+  };
+  for (const [field, featureOf] of Object.entries(cases)) {
+    t.match(run(t, featureOf(wholeRow), "render+set"), {
+      verdict: "invalid",
+      results: [{ name: field, scenarios: ["set ran after the response to render"] }],
+    });
+    t.same(outcomeOf(t, featureOf(ownField), "render+set"), { verdict: "valid", waits: 0 }, field);
+  }
+});
+
+t.test("two requests may compete for a status, and cost no wait", async (t) => {
+  const finishes: Job = ({ state }) => ({ state: state || "rendered" });
+  const cancels = withSet(renders(finishes, ["render"]), () => ({ state: "cancelled" }));
+
+  t.same(outcomeOf(t, cancels, "render+set"), { verdict: "valid", waits: 0 });
+});
+
+t.test("a late write of the setup that brings back an older value is undecided", async (t) => {
+  t.match(run(t, createsLate(wholeRow), "rename+rename"), {
+    verdict: "unknown",
+    summary: "lacks a change of rename, which the background work of its setup may have undone",
+  });
+  t.same(outcomeOf(t, createsLate(ownField), "rename+rename"), { verdict: "valid", waits: 0 });
+});
+
+t.test(
+  "a job of the setup may replace a value, and a request's own job may reject it",
+  async (t) => {
+    const replaces = renders((_, text) => ({ text }), ["render", "rename"]);
+    const { routes, ...rest } = renders(({ text }) => ({ text }), ["rename"]);
+    function* rename(request: Request) {
+      yield* (routes["render"] as Route)(request);
+      return yield* (routes["rename"] as Route)(request);
+    }
+
+    for (const feature of [replaces, { ...rest, routes: { rename } }])
+      t.notOk(run(t, feature, "rename+rename").results.some(({ code }) => code === "not-compared"));
+  },
+);
+
+t.test("a request is not blamed for a late write of the setup", async (t) => {
+  const slow = withSet(createsLate(wholeRow, 300), () => ({ state: "approved" }), 500);
+
+  t.match(run(t, slow, "rename+set"), {
+    verdict: "invalid",
+    summary:
+      "after the response to set, and before the end of its background work or that of the setup",
+  });
+});
+
+t.test("a loss in both orders looks like a purge, and the verdict says so", async (t) => {
+  const clears = renders((_, text) => ({ text: "", names: [text] }));
+  const only = ["rename+render", "early:render"];
+
+  t.match(exploreFeature(t, clears, { only }), {
+    verdict: "valid",
+    summary: "not checked whether a late write undoes a value in every order",
+  });
+});
 
 t.test("a job may replace, purge or copy a value, and costs no wait", async (t) => {
   const jobs: Record<string, Job> = {

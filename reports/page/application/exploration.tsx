@@ -188,6 +188,12 @@ function Pairs({
           />
         </details>
       )}
+      {all[0] && (
+        <p>
+          Not checked: whether background work undoes a value in every order of two requests, or one
+          that both set.
+        </p>
+      )}
       {whyIgnored.map(([kind, title]) => (
         <FoldedList key={kind} title={title} lines={ignored[kind]} />
       ))}

@@ -1,7 +1,7 @@
-// A control that lets the background work of its first request end before it sends the second. It shows whether that work undoes
-// the second request in the usual controls, which do not wait (`checker/trials/compare/undone-controls.ts`).
+// A control that lets the background work of its earlier requests end before it sends the last. It shows whether that work undoes
+// the last request in the usual controls, which do not wait (`checker/trials/compare/undone-controls.ts`).
 import type { PlannedPair } from "porcupine-ts/internal";
-import { sleep } from "../../../../nemesis/actor/interpreter.ts";
+import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { labelOf, type SeenCall } from "../../../interfaces/named-calls.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { changesData, isCommit, usesWritesOf } from "../plan/conflicts.ts";
@@ -18,15 +18,16 @@ export function awaitingWork(
   profiler: Profiler | undefined,
 ): Conduct {
   const { clock, drain, drainMs, onProgress } = runner.options;
-  const [first = 0, last = 0] = [...order].map(Number);
-  const [f = "", other = ""] = [pair.operations[first], pair.operations[last]];
+  const [last = 0, first] = [...order].map(Number).reverse();
+  const other = pair.operations[last] ?? "";
   // No call announces a timer, so a quiet proxy does not end the wait. `drained` may not know the timer either.
   const waitMs = drain ? Math.min(drainMs, waitsMs.work) : drainMs;
-  return function* (send, marks) {
+
+  /** Returns the calls during the wait. */
+  function* workOf(f: string | undefined): Routine<SeenCall[]> {
     onProgress(
       `${pair.name}: waiting ${waitMs / 1000}s to see whether background work of ${f} undoes ${other}`,
     );
-    const sent = yield* send(first);
     yield* profiler?.watch.take() ?? [];
     const later: SeenCall[] = [];
     for (const wait = new Deadline(clock, waitMs); !wait.isDue() && !runner.mustStop();) {
@@ -34,6 +35,15 @@ export function awaitingWork(
       if (profiler) later.push(...(yield* profiler.watch.take()));
     }
     yield* runner.drain();
+    return later;
+  }
+
+  return function* (send, marks) {
+    // With the proxy, a late write of the setup would otherwise pass for one of the first request.
+    if (profiler || first === undefined) yield* workOf("the setup");
+    if (first === undefined) return { sent: [yield* send(last)] };
+    const sent = yield* send(first);
+    const later = yield* workOf(pair.operations[first]);
     const call = overwriteIn(later, profiler?.usualCalls(other) ?? [], marks);
     const lateWrite = call && `${labelOf(call)} (${call.caller} → ${call.callee})`;
     return { sent: [sent, yield* send(last)], ...(lateWrite && { lateWrite }) };

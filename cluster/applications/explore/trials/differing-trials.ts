@@ -9,7 +9,9 @@ export function differingTrials(
 ): number[] {
   const { deviations, unresolved } = seen.compare(pair);
   // A control counts as a test if a late write has undone it, or if a cache may be what hides its value.
-  const unread = unresolved.flatMap(({ control, lack }) => (lack === "read" ? control : []));
+  const unread = unresolved.flatMap(({ control, lack }) =>
+    lack === "read" || lack === "order" ? control : [],
+  );
   const differing = [...deviations.map(({ trial }) => trial), ...unread];
   const differs = ({ id }: TrialLine) => differing.some((trial) => trial.id === id);
   const tests = open.flatMap(({ line }) => (line.isControl && !differs(line) ? [] : line));

@@ -1,0 +1,156 @@
+// Finds the values that a late write may have taken from a control, for `undone-controls.ts` to decide. An order such as `10` names
+// the actors of a control, and a mark is the placeholder of a unique value.
+import type { Actor, Schedule } from "../lines.ts";
+import { fieldOf, type Location, placesWithin, valuesAt } from "../normalize/places.ts";
+import { marksOf, textOf } from "../normalize/values.ts";
+import { marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
+import { type Difference, differences } from "./differences.ts";
+
+/** What a read shows in some snapshots. */
+type Shown = {
+  readonly read: string;
+  isIn(snapshot: Pick<ObservedTrial, "state">): boolean;
+};
+
+/** `missing` has the controls that could still clear it without a wait. */
+export type Suspect = {
+  readonly control: ObservedTrial;
+  readonly value: Shown;
+  readonly missing: readonly Schedule[];
+};
+
+type Marked = Shown & { readonly field: string; readonly mark: string };
+
+/** A field that only varies, such as the name of a replica, must not fit by chance in any of a hundred pairs. */
+const agreeingMin = 4;
+
+/** The unique values of the last request that a control lacks, although the other order and that request alone keep them. */
+export function uniqueSuspects(order: Order, all: readonly ObservedTrial[]): Suspect[] {
+  const [first = "", last = ""] = order;
+  const [reversed, alone] = [plainOf(last + first, all), plainOf(last, all)];
+  const missing = alone[0] ? [] : [{ order: last }];
+  return plainOf(order, all).flatMap((control) =>
+    reversed
+      .flatMap((other) => missingFrom(control, other))
+      .filter((value) => !alone[0] || alone.some(value.isIn))
+      .map((value) => ({ control, value, missing })),
+  );
+}
+
+/** The other values, such as flags and counts, that a control lacks and the other order has. `tests` are the races of the pair. */
+export function otherSuspects(
+  order: Order,
+  all: readonly ObservedTrial[],
+  tests: readonly ObservedTrial[],
+): Suspect[] {
+  const [first = "", last = ""] = order;
+  const [reversed] = plainOf(last + first, all);
+  if (reversed === undefined) return [];
+  const prefixes = [0, 1].map((slot) => prefixOf(reversed, slot));
+  const isOther = ({ read, path, expected, observed }: Difference) => {
+    const { promisedBy, isChange } = reversed.reads[read] ?? {};
+    const words = [...path, ...marksOf([...expected, ...observed])].join();
+    return !promisedBy && !isChange && !prefixes.some((one) => words.includes(one));
+  };
+  // An id or a token differs in each trial, and is not worth a control.
+  const recurs = (place: Difference) =>
+    tests.some((one) => [place.expected, place.observed].map(textOf).includes(textAt(one, place)));
+  return plainOf(order, all).flatMap((control) =>
+    differences(reversed.state, control.state)
+      .filter((place) => isOther(place) && recurs(place))
+      .flatMap((place) => {
+        const due = textOf(place.expected);
+        const value: Shown = { read: place.read, isIn: (one) => textAt(one, place) === due };
+        const missing = lacks(control, value) && missingFor(place, order, all);
+        return missing ? { control, value, missing: missing.map((one) => ({ order: one })) } : [];
+      }),
+  );
+}
+
+/**
+ * No mark says whose work such a value is. It is suspect only if the control has the value of its first request alone, although
+ * the last request alone changes the place. Returns the orders that need more controls to show that, or undefined if it is not so.
+ */
+function missingFor(
+  place: Difference,
+  [first = "", last = ""]: Order,
+  all: readonly ObservedTrial[],
+): Order[] | undefined {
+  const orders = [first, last, "", last + first];
+  const texts = orders.map((order) => plainOf(order, all).map((one) => textAt(one, place)));
+  if (texts.some((same) => new Set(same).size > 1)) return undefined;
+  const [ofFirst, ofLast, atStart, ofReversed] = texts.map(([text]) => text);
+  if (ofFirst === undefined) return [first];
+  const isKnown = ofLast !== undefined && atStart !== undefined;
+  // If both set the place, either may rightly win it. If both add to it, neither may.
+  const isContested = ofFirst !== atStart && ofLast === ofReversed;
+  if (ofFirst !== textOf(place.observed) || (isKnown && (ofLast === atStart || isContested)))
+    return undefined;
+  return orders.filter((order) => plainOf(order, all).length < agreeingMin);
+}
+
+/** The marks of the setup that a control shows. */
+export function setupValuesIn(control: ObservedTrial): Shown[] {
+  const prefixes = [0, 1].map((slot) => prefixOf(control, slot));
+  return markedIn(control).filter(({ mark }) => !prefixes.some((one) => mark.startsWith(one)));
+}
+
+export function lacks(control: ObservedTrial, { read, isIn }: Shown): boolean {
+  // A list of all objects may have dropped the whole trial.
+  const hasTrial = control.reads[read]?.isOwn || marksIn(control, read).length > 0;
+  return control.state.has(read) && hasTrial && !isIn(control);
+}
+
+export function succeeded({ calls }: ObservedTrial): boolean {
+  return calls.every(({ outcome, isAmbiguous }) => outcome === "ok" && !isAmbiguous);
+}
+
+/** The controls of an order that succeeded, and had no wait and no extra read. */
+export function plainOf(order: Order, all: readonly ObservedTrial[]): ObservedTrial[] {
+  return all.filter(
+    (one) => orderOf(one) === order && !one.schedule?.isAfterWork && !one.atOnce && succeeded(one),
+  );
+}
+
+/** The values of a control's last request that only the other order has. If both write a field, either may rightly win it. */
+function missingFrom(control: ObservedTrial, reversed: ObservedTrial): Shown[] {
+  const [first = 0, last = 0] = control.calls.map(({ slot }) => slot);
+  const isContested = ({ field }: Marked) =>
+    markedBy(control, first).some((one) => one.field === field && !one.isIn(reversed));
+  return markedBy(reversed, last).filter((one) => lacks(control, one) && !isContested(one));
+}
+
+function markedBy(control: ObservedTrial, slot: number): Marked[] {
+  const prefix = prefixOf(control, slot);
+  return markedIn(control).filter(({ mark }) => mark.startsWith(prefix));
+}
+
+/** Without the effects at stand-ins, which nothing can undo. */
+function markedIn(control: ObservedTrial): Marked[] {
+  return [...control.state.keys()]
+    .filter((read) => !control.reads[read]?.promisedBy)
+    .flatMap((read) => markedAt(control, read));
+}
+
+function markedAt({ state }: Pick<ObservedTrial, "state">, read: string): Marked[] {
+  return placesWithin(state, { read, path: [] }).flatMap((place) =>
+    marksOf(place.values).map((mark): Marked => {
+      const field = fieldOf(place);
+      const isSame = (one: Marked) => one.field === field && one.mark === mark;
+      return { read, field, mark, isIn: (other) => markedAt(other, read).some(isSame) };
+    }),
+  );
+}
+
+function textAt({ state }: Pick<ObservedTrial, "state">, place: Location): string {
+  return state.has(place.read) ? textOf(valuesAt(state, place)) : "(not read)";
+}
+
+/** How the marks of an actor begin. The earlier requests of the same operation give it a number, as in `‹rename#2.`. */
+function prefixOf({ scenario }: ObservedTrial, slot: number): string {
+  const { setup = [], actors = [] } = scenario ?? {};
+  const stepsOf = ({ f, steps = [] }: Actor) => [...steps, f];
+  const all = [...setup, ...actors.slice(0, slot + 1).flatMap(stepsOf)];
+  const count = all.filter((f) => f === all.at(-1)).length;
+  return `‹${all.at(-1)}${count > 1 ? `#${count}` : ""}.`;
+}
