@@ -16,6 +16,8 @@ t.test("a script is left alone only if it passes the signal on by itself", async
     "if true; then exec store; fi",
     "exec >log store",
     "PORT=1 exec store",
+    `DATA=\${HOME}/data exec store`,
+    "start() { exec store; }; start",
     "trap 'kill $!' TERM; store & wait",
   ])
     t.equal(scriptOf(script), script, script);
@@ -25,10 +27,18 @@ t.test("a script is left alone only if it passes the signal on by itself", async
     "store # first; exec later",
     "exec 2>&1\nstore",
     "exec > /log 2>&1; store",
+    "exec  2>&1\nstore",
+    "exec 9>/lock && flock 9\nstore",
     "consul exec uptime; store --exec all",
     "sh -c 'exec store'; echo ended",
   ])
     t.not(scriptOf(script), script, script);
+});
+
+t.test("a long script is read in little time", async (t) => {
+  const startMs = performance.now();
+  for (const script of [`exec ${">".repeat(26)} log store`, "\n".repeat(40_000)]) scriptOf(script);
+  t.ok(performance.now() - startMs < 1000);
 });
 
 t.test("the script keeps its exit code and its line numbers", async (t) => {

@@ -1,9 +1,10 @@
 import type { NodeContainer } from "../../../interfaces/container.ts";
 
 const comments = /(?:^|\s)#.*/g;
-/** `exec` or `trap` as a command. An `exec` that only redirects, as in `exec 2>&1`, does not replace the shell. */
-const ownHandling =
-  /(?:^|[;&|(){]|\b(?:then|else|do)\s)\s*(?:\w+=\S*\s+)*(?:trap\s|exec\s+(?!(?:\d?[<>]+\s*\S+[ \t]*)+(?:$|;)))/m;
+/** An `exec` that only redirects, as in `exec 2>&1`, does not replace the shell. */
+const redirections = /\d?[<>]+&?[ \t]*[^\s;&|()]*/g;
+/** Matches a single command that is `exec` or `trap`. */
+const ownHandling = /^\s*(?:(?:then|else|do|\{|\w+=\S*)\s+)*(?:exec|trap)\s+\S/;
 
 /** Passes each signal on to the whole process group, and waits for it. The first `trap` keeps the shell from passing it twice. */
 const forward = `for signal in TERM INT QUIT; do trap "trap '' $signal; kill -s $signal 0; wait; exit" $signal; done`;
@@ -15,7 +16,8 @@ const forward = `for signal in TERM INT QUIT; do trap "trap '' $signal; kill -s 
 export function withStopSignals(described: NodeContainer, hasInit: boolean): NodeContainer {
   const { command, env, prefersInit } = described;
   if (!prefersInit || command === null || !("script" in command)) return described;
-  if (ownHandling.test(command.script.replace(comments, ""))) return described;
+  const plain = command.script.replace(comments, "").replace(redirections, "");
+  if (plain.split(/[\n;&|()]/).some((one) => ownHandling.test(one))) return described;
   // On the same line, so that the shell's errors have the user's line numbers.
   const script = `trap 'wait; exit' TERM INT QUIT; ${command.script}`;
   if (hasInit)
