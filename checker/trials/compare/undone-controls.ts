@@ -55,7 +55,8 @@ export function sortControls(
   const isOfWrites = pair.kind === "race" && writesOf(pair).length === 2;
   const decisions = (isOfWrites ? ["01", "10"] : []).map((order) => {
     const others = seeksLateWrites ? otherSuspects(order, all, tests) : [];
-    return decide([...uniqueSuspects(order, all), ...others], order, all, seeksLateWrites);
+    const suspects = [...uniqueSuspects(order, all), ...onceStored(others, order, all)];
+    return decide(suspects, order, all, seeksLateWrites);
   });
   const undone = decisions.flatMap((one) => one.undone);
   // A wait that has changed nothing, or an extra read, must not make the other controls of its order seem to vary.
@@ -75,6 +76,22 @@ export function sortControls(
     needed: pursued.flatMap(({ needed }) => needed),
     unresolved: pursued.flatMap(({ unresolved }) => unresolved),
   };
+}
+
+/**
+ * A flag or a count is often rightly absent, as when a request does the work of a debounced job. So it stays suspect, and costs a
+ * wait, only if a probe shows it.
+ */
+function onceStored(
+  suspects: readonly Suspect[],
+  order: Order,
+  all: readonly ObservedTrial[],
+): Suspect[] {
+  const early = probesIn(order, all).map(atOnce);
+  return suspects.flatMap((one) => {
+    if (one.missing[0] || early.some(one.value.isIn)) return one;
+    return early.length < probesMax ? { ...one, missing: [{ order, isReadAtOnce: true }] } : [];
+  });
 }
 
 /**

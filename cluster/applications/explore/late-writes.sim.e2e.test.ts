@@ -181,6 +181,39 @@ t.test("two requests may compete for a status, and cost no wait", async (t) => {
   t.same(outcomeOf(t, cancels, "render+set"), { verdict: "valid", waits: 0 });
 });
 
+t.test("a count that no read ever showed is not lost, and costs no wait", async (t) => {
+  const builds = ({ count }: Row) => ({ state: "", count: count + 1 });
+  /** `render` marks the thing as stale, and its job applies `finish` if it still is. */
+  function marking(finish: (row: Row) => Partial<Row>): Feature {
+    const due: number[] = [];
+    return {
+      steps: { render: {} },
+      routes: {
+        *render({ sql, id }) {
+          yield* sql.update("things", { id }, () => ({ state: "stale" }));
+          due.push(id);
+          return ok;
+        },
+      },
+      *poll(sql) {
+        const ids = due.splice(0);
+        if (ids[0]) yield* sleep(300);
+        for (const id of ids) yield* sql.update("things", { id, state: "stale" }, finish);
+      },
+    };
+  }
+  const features = {
+    "a request does the work of a debounced job": withSet(marking(builds), builds),
+    "a request is skipped while a job is pending": withSet(
+      marking(() => ({ state: "", text: "rendered" })),
+      (row) => (row.state ? {} : builds(row)),
+    ),
+  };
+
+  for (const [name, feature] of Object.entries(features))
+    t.same(outcomeOf(t, feature, "render+set"), { verdict: "valid", waits: 0 }, name);
+});
+
 t.test("a late write of the setup that brings back an older value is undecided", async (t) => {
   t.match(run(t, createsLate(wholeRow), "rename+rename"), {
     verdict: "unknown",
@@ -212,6 +245,15 @@ t.test("a request is not blamed for a late write of the setup", async (t) => {
     summary:
       "after the response to set, and before the end of its background work or that of the setup",
   });
+});
+
+t.test("a request may turn the next one into a no-op only until the setup's job", async (t) => {
+  const confirms = createsLate(() => ({ count: 1 }));
+  const { rename } = renders(ownField, undefined, { state: "" }).routes;
+  const cancels = withSet(confirms, ({ count }) => (count ? {} : { state: "cancelled" }));
+  const routes = { ...cancels.routes, rename: rename as Route };
+
+  t.same(outcomeOf(t, { ...cancels, routes }, "rename+set"), { verdict: "valid", waits: 1 });
 });
 
 t.test("a loss in both orders looks like a purge, and the verdict says so", async (t) => {

@@ -22,6 +22,11 @@ export function awaitingWork(
   const other = pair.operations[last] ?? "";
   // No call announces a timer, so a quiet proxy does not end the wait. `drained` may not know the timer either.
   const waitMs = drain ? Math.min(drainMs, waitsMs.work) : drainMs;
+  // To name the late write, the setup's own must come first. But the first request may act differently after it, so the control
+  // that decides whether anything is lost does not wait for that.
+  const namesWrite =
+    profiler !== undefined &&
+    runner.seen.compare(pair).tests.some((one) => one.isUndone && one.schedule?.order === order);
 
   /** Returns the calls during the wait. */
   function* workOf(f: string | undefined): Routine<SeenCall[]> {
@@ -39,12 +44,11 @@ export function awaitingWork(
   }
 
   return function* (send, marks) {
-    // With the proxy, a late write of the setup would otherwise pass for one of the first request.
-    if (profiler || first === undefined) yield* workOf("the setup");
+    if (namesWrite || first === undefined) yield* workOf("the setup");
     if (first === undefined) return { sent: [yield* send(last)] };
     const sent = yield* send(first);
     const later = yield* workOf(pair.operations[first]);
-    const call = overwriteIn(later, profiler?.usualCalls(other) ?? [], marks);
+    const call = namesWrite && overwriteIn(later, profiler.usualCalls(other) ?? [], marks);
     const lateWrite = call && `${labelOf(call)} (${call.caller} → ${call.callee})`;
     return { sent: [sent, yield* send(last)], ...(lateWrite && { lateWrite }) };
   };
