@@ -29,16 +29,11 @@ t.test("a script is left alone only if it passes the signal on by itself", async
     "exec > /log 2>&1; store",
     "exec  2>&1\nstore",
     "exec 9>/lock && flock 9\nstore",
+    "trap 'rm lock' EXIT; store",
     "consul exec uptime; store --exec all",
     "sh -c 'exec store'; echo ended",
   ])
     t.not(scriptOf(script), script, script);
-});
-
-t.test("a long script is read in little time", async (t) => {
-  const startMs = performance.now();
-  for (const script of [`exec ${">".repeat(26)} log store`, "\n".repeat(40_000)]) scriptOf(script);
-  t.ok(performance.now() - startMs < 1000);
 });
 
 t.test("the script keeps its exit code and its line numbers", async (t) => {

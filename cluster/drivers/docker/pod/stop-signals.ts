@@ -3,8 +3,16 @@ import type { NodeContainer } from "../../../interfaces/container.ts";
 const comments = /(?:^|\s)#.*/g;
 /** An `exec` that only redirects, as in `exec 2>&1`, does not replace the shell. */
 const redirections = /\d?[<>]+&?[ \t]*[^\s;&|()]*/g;
-/** Matches a single command that is `exec` or `trap`. */
-const ownHandling = /^\s*(?:(?:then|else|do|\{|\w+=\S*)\s+)*(?:exec|trap)\s+\S/;
+/** Captures the name of a single command that is `exec` or `trap`. */
+const builtIn = /^\s*(?:(?:then|else|do|\{|\w+=\S*)\s+)*(exec|trap)\s+\S/;
+/** A trap that only cleans up, as in `trap "rm lock" EXIT`, passes nothing on. */
+const stopSignal = /\b(?:(?:SIG)?(?:TERM|INT|QUIT)|15)\b/i;
+
+function passesSignalOn(script: string): boolean {
+  const plain = script.replace(comments, "").replace(redirections, "");
+  const names = plain.split(/[\n;&|()]/).map((one) => builtIn.exec(one)?.[1]);
+  return names.includes("exec") || (names.includes("trap") && stopSignal.test(plain));
+}
 
 /** Passes each signal on to the whole process group, and waits for it. The first `trap` keeps the shell from passing it twice. */
 const forward = `for signal in TERM INT QUIT; do trap "trap '' $signal; kill -s $signal 0; wait; exit" $signal; done`;
@@ -16,8 +24,7 @@ const forward = `for signal in TERM INT QUIT; do trap "trap '' $signal; kill -s 
 export function withStopSignals(described: NodeContainer, hasInit: boolean): NodeContainer {
   const { command, env, prefersInit } = described;
   if (!prefersInit || command === null || !("script" in command)) return described;
-  const plain = command.script.replace(comments, "").replace(redirections, "");
-  if (plain.split(/[\n;&|()]/).some((one) => ownHandling.test(one))) return described;
+  if (passesSignalOn(command.script)) return described;
   // On the same line, so that the shell's errors have the user's line numbers.
   const script = `trap 'wait; exit' TERM INT QUIT; ${command.script}`;
   if (hasInit)
