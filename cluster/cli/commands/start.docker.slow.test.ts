@@ -51,7 +51,8 @@ t.test("a failed setup names timeouts.setup, and the logs are saved", docker, as
     stderr,
     /system.yaml:15:1: setup: .*\n {2}The last attempt exited with code 1: no quorum\n/,
   );
-  t.match(stderr, /raise timeouts.setup \(now 3s\).\nlogs {4}out\/logs\n$/);
+  t.match(stderr, /raise timeouts.setup \(now 3s\).\n {2}The system cannot reach servers/);
+  t.match(stderr, /`network: open` in the system file\nlogs {4}out\/logs\n$/);
   t.match(log, /with \*\*\*\nlistening/);
 });
 
