@@ -11,7 +11,7 @@
 # A second cluster needs its own WHITEWATER_K8S_NAME and WHITEWATER_K8S_PREFIX (the first two numbers of its addresses).
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-root=$(cd "$here/../../.." && pwd)
+root=$(cd "$here/../../../.." && pwd)
 NAME=${WHITEWATER_K8S_NAME:-whitewater-k8s}
 PREFIX=${WHITEWATER_K8S_PREFIX:-10.213}
 NODES=2
