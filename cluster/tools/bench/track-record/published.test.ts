@@ -1,4 +1,5 @@
-import { join } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { checkers } from "porcupine-ts";
 import t from "tap";
 import { classes } from "../../../../reports/explanation/anomaly-classes.ts";
@@ -124,7 +125,11 @@ t.test("each row has known classes, and two valid system files", async (t) => {
       named.every((one) => one in known),
       name,
     );
-    for (const system of [files, `${files}-control`])
-      t.doesNotThrow(() => readSystem(publishedFile(system), models), system);
+    for (const file of [files, `${files}-control`].map(publishedFile)) {
+      t.doesNotThrow(() => readSystem(file, models), file);
+      // Reading a system file does not check the paths in its commands.
+      for (const path of readFileSync(file, "utf8").match(/\.\.\/\S+/g) ?? [])
+        t.ok(existsSync(join(dirname(file), path)), path);
+    }
   }
 });

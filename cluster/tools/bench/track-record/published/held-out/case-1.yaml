@@ -28,6 +28,6 @@ model: list-append
 operations: [txn]
 consistency: snapshot-isolation
 client:
-  command: python3 ../../../../../workloads/systems/mongodb/client.py snapshot majority
+  command: python3 ../../../../../../workloads/systems/mongodb/client.py snapshot majority
   shared: true
   image: { packages: [python3, python3-pymongo, python3-pymongo-ext, python3-bson-ext], suite: trixie }

@@ -1,3 +1,3 @@
 extends: ./case-4.yaml
 summary: a MongoDB replica set, with snapshot reads and majority writes
-client: { command: python3 ../../../../../workloads/systems/mongodb/client.py snapshot majority }
+client: { command: python3 ../../../../../../workloads/systems/mongodb/client.py snapshot majority }

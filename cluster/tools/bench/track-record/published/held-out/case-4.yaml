@@ -7,4 +7,4 @@ setup: |
     settings: { electionTimeoutMillis: 2000, heartbeatIntervalMillis: 500 } })'
   mongo --quiet --host own/${nodes} own --eval 'db.lists.exists() || assert.commandWorked(db.createCollection("lists"))'
 survives: [kill, pause, partition, lose-messages, slow-links]
-client: { command: python3 ../../../../../workloads/systems/mongodb/client.py local 1 }
+client: { command: python3 ../../../../../../workloads/systems/mongodb/client.py local 1 }
