@@ -5,6 +5,7 @@ import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import type { Completion } from "../../interfaces/system.ts";
 import { readSystem } from "../read-system.ts";
 import { listen } from "../testing/etag-store.ts";
+import { requestClient } from "../testing/request-client.ts";
 import { RunClients } from "./run-clients.ts";
 
 const system = `system: guarded
@@ -91,4 +92,21 @@ t.test("a login that a follower declines goes to the next node, and shows no tok
 
   t.match(await read(), { error: /The response was 200 \*\*\*$/ });
   t.match(await read(), { type: "ok" });
+});
+
+t.test("a login passes a stopped node, which may also be the only one to accept it", async (t) => {
+  const keys = `auth: { http: POST /login, token: "\${body.token}" }
+headers: { Authorization: "Bearer \${token}" }
+model: register
+operations: { read: { http: "GET /\${key}" } }`;
+  const follower = await listen(
+    t,
+    ({ url }, response) => void response.writeHead(url === "/login" ? 400 : 200).end(),
+  );
+  const leader = await listen(t, (_, response) => void response.end('{"token":"of-the-leader"}'));
+
+  t.match(await requestClient(t, keys, [follower, 1, leader])("read"), { type: "ok" });
+  t.match(await requestClient(t, keys, [follower, 1, follower])("read"), {
+    error: /login failed: ECONNREFUSED/,
+  });
 });

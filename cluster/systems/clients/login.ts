@@ -97,15 +97,22 @@ async function sendOne(request: LoginRequest, attempt: Attempt, position: number
   let end = await visit(channel, attempt.node, filled, { cookies, stopsAt });
   attempt.onSent?.(filled, end);
   // Of several entry services, only one may have the login. Of a store's nodes, only the leader may accept it.
-  for (const node of channel.nodes.filter((one) => one !== attempt.node)) {
-    if (end.outcome.kind !== "answer" || end.isAfterWrite || attempt.onSent) break;
-    const isDeclined = Number(end.outcome.status) >= 300 && !isTransient(end.outcome);
+  const mayBelongElsewhere = ({ outcome, isAfterWrite }: Visit): boolean => {
+    if (outcome.kind !== "answer" || isAfterWrite || attempt.onSent) return false;
+    const isDeclined = Number(outcome.status) >= 300 && !isTransient(outcome);
     const mayBeFollower = isDeclined && !channel.system.logIn?.hasUsers;
-    if (!mayBeFollower && !hasNoRoute(end.outcome) && !isElsewhere(end.outcome)) break;
+    return mayBeFollower || hasNoRoute(outcome) || isElsewhere(outcome);
+  };
+  let unreached: Visit | undefined;
+  for (const node of channel.nodes.filter((one) => one !== attempt.node)) {
+    if (!mayBelongElsewhere(end)) break;
     const other = await visit(channel, node, filled, { cookies, stopsAt });
-    if (other.outcome.kind !== "answer" || other.isAfterWrite || !hasNoRoute(other.outcome))
+    if (other.outcome.kind === "not-sent" && !other.isAfterWrite) unreached = other;
+    else if (other.outcome.kind !== "answer" || other.isAfterWrite || !hasNoRoute(other.outcome))
       end = other;
   }
+  // The node that is down may be the only one that accepts the login, so this is no refusal.
+  if (unreached && mayBelongElsewhere(end)) end = unreached;
   const { outcome, url } = end;
   const failure = (code: LoginError["code"], message: string, isRejection = false) => {
     const accessError = isRejection ? "login-rejected" : "login-failed";

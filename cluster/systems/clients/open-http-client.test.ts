@@ -86,6 +86,17 @@ t.test("a request moves to the next node only if it certainly had no effect", as
   t.match(await leaderless("get"), { type: "fail", error: "503 not the leader" });
 });
 
+t.test("a pinned client passes a stopped node on its way to the leader", async (t) => {
+  const leader = await listen(t, etagStore());
+  const follower = await listen(t, (_, response) => response.writeHead(503).end("not the leader"));
+  const settings = { tryNextNode: [/not the leader/], route: "pinned" } as const;
+
+  const referred = clientOf(t, { n1: follower, n2: 1, n3: leader }, settings);
+  t.match(await referred("get"), { type: "ok", node: "n3" });
+  const stranded = clientOf(t, { n1: 1, n2: leader }, settings);
+  t.match(await stranded("get"), { type: "fail", node: "n1" }, "but does not leave its own node");
+});
+
 t.test("the error says why a redirect to an unknown address was not followed", async (t) => {
   for (const status of [307, 308]) {
     const stranger = `127.0.0.1:${await listen(t, etagStore())}`;

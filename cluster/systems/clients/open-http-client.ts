@@ -128,10 +128,11 @@ export function openHttpClient(system: SystemFile, spec: HttpClient, place: Http
       last = { ...reading, ...access, type: reading.type === "info" ? "info" : "fail", node };
       // The next node would get the call in a new session, and the history would not show the loss.
       if (reading.session === "lost" || reading.session === "refused") return last;
-      const mayGoOn =
-        reading.type === "tryNextNode" ||
-        (reading.type === "fail" && outcome.kind === "not-sent" && route !== "pinned");
-      if (!mayGoOn || call.isDirect || isClosed || performance.now() >= untilMs) return last;
+      // A pinned client leaves its own node only if that node refers it to the others.
+      const isPinnedHere = route === "pinned" && at === 0;
+      const isUnreachable = reading.type === "fail" && outcome.kind === "not-sent";
+      const mayTryNext = reading.type === "tryNextNode" || (isUnreachable && !isPinnedHere);
+      if (!mayTryNext || call.isDirect || isClosed || performance.now() >= untilMs) return last;
     }
     return last;
   }
