@@ -31,7 +31,7 @@ export type SortedControls = {
 };
 
 /**
- * A value that a control may have lost. To decide that takes another control, an answer after the work, a read in time, or an order
+ * A value that a control may have lost. To decide that takes another control, a response after the work, a read in time, or an order
  * that the setup does not allow.
  */
 type Suspicion = Omit<Suspect, "missing"> & {
@@ -183,7 +183,7 @@ function pending(
   return { undone: [], needed: suspects[0] ? needed : [], unresolved };
 }
 
-/** The controls that waited and got an answer. `unwaited` asks for the first one. */
+/** The controls that waited and got a response. `unwaited` asks for the first one. */
 function waitsIn(
   order: Order,
   all: readonly ObservedTrial[],

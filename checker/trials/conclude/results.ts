@@ -275,7 +275,7 @@ function changedOrders(comparison: Comparison, run: ExplorationRun): Occurrence[
     code: "outdated-setting",
     name: `outdated-setting, ${comparison.pair.name}`,
     advice: "That is usual after a fix. From now on, give `--only` the name of the pair",
-    text: `the order ${name} no longer happens, so Whitewater went on with all orders of the pair`,
+    text: `the order ${name} no longer happens, so Whitewater continued with all orders of the pair`,
     cause: comparison.pair.name,
   }));
 }
