@@ -13,51 +13,22 @@ import type { Op } from "porcupine-ts";
 import t from "tap";
 import { readRunLog } from "../../reports/campaign/files/run-log.ts";
 import { nemesisLine, newLine } from "../../workloads/src/clients/recorder.ts";
-import { loadCampaign } from "../../workloads/src/reader/load-campaign.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import type { SimSummary } from "../run/execute/sim-summary.ts";
 import { openJournalFile } from "../run/lifecycle/saved/journal-file.ts";
 import type { Simulator } from "../run/run-request.ts";
-import { loadRegistries } from "../simulation/registry/registry.ts";
 import { openFolder } from "./open-folder.ts";
 import { runCampaign } from "./run-campaign.ts";
-
-const registries = await loadRegistries();
-const fake = {
-  name: "sim",
-  isSimulated: true,
-  supports: () => true,
-  capabilities: new Set<never>(),
-} as const;
-const workload = `
-name: tiny
-system: raft-kv
-duration: 10s
-operations: [{ f: get }]
-check: [{ checker: linearizable, model: versioned-kv }]
-`;
-const campaignOf = (more: string) =>
-  loadCampaign({
-    ...{ file: "c.yaml", text: `{ name: night, workloads: [tiny], ${more} }`, registries },
-    workloads: new Map([["tiny", workload]]),
-  });
-const operations = { ok: 5, fail: 0, info: 0 };
-
-/** Only the parts that a campaign reads. */
-function summaryOf(verdict: SimSummary["verdict"]): SimSummary {
-  const details: SimSummary["details"] = {
-    judged: {
-      ...{ verdict, sentence: "All is well.", operations, droppedArrivals: 0 },
-      ...{ faults: [], vacuous: [], checks: [], environment: [] },
-    },
-    ...{ nodes: ["n1"], durationMs: 10_000, provenance: {}, turns: {} },
-    ...{ figures: { latencyMs: null, okPerSecond: null }, loadStartNs: 0, anomalyTimes: [] },
-  };
-  return { details } as SimSummary;
-}
-
-const [valid, unknown, found] = [summaryOf("valid"), summaryOf("unknown"), summaryOf("invalid")];
+import {
+  campaignOf,
+  fake,
+  found,
+  registries,
+  summaryOf,
+  unknown,
+  valid,
+} from "./testing/fake-runs.ts";
 
 t.test("a run is retried once after an environment failure, which is not a finding", async (t) => {
   const gone = (): Promise<never> => Promise.reject(new ClusterError("E_DISK", "no room is left"));

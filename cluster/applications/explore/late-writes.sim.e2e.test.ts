@@ -2,19 +2,19 @@ import type { TrialLine } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
 import { sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Row } from "./testing/database.ts";
+import { exploreFeature, type Feature, ok, type Request, type Route } from "./testing/framework.ts";
 import {
-  exploreFeature,
-  type Feature,
-  hasText,
-  ok,
-  type Request,
-  type Route,
-} from "./testing/framework.ts";
+  createsLate,
+  freezes,
+  type Job,
+  ownField,
+  refusesAfterJob,
+  renders,
+  wholeRow,
+  withSet,
+} from "./testing/late-features.ts";
 import { run } from "./testing/run-feature.ts";
 import { documentStore, exploreGenerated } from "./testing/survey.ts";
-
-/** What the job of `render` writes, given the row that the request read, and the request's text. */
-type Job = (read: Row, text: string) => Partial<Row> | undefined;
 
 const drained = {
   bug: "",
@@ -24,106 +24,6 @@ const drained = {
   hasCache: false,
   work: "background with drained",
 } as const;
-
-const wholeRow: Job = (read, text) => ({ ...read, names: [text] });
-const ownField: Job = (_, text) => ({ names: [text] });
-
-/**
- * `render` responds at once, and its job follows after 300 ms or more, unless the thing already has one pending. `rename`
- * skips a thing that does not match `renamed`.
- */
-function renders(job: Job, steps = ["rename", "render"], renamed: Partial<Row> = {}): Feature {
-  const jobs: [Row, string][] = [];
-  const pending = new Set<number>();
-  return {
-    steps: Object.fromEntries(steps.map((name) => [name, hasText])),
-    routes: {
-      *rename({ sql, id, text }) {
-        return (yield* sql.update("things", { ...renamed, id }, () => ({ text }))) && ok;
-      },
-      *render({ sql, id, text }) {
-        const [row] = yield* sql.select("things", { id });
-        if (!pending.has(id)) jobs.push([row as Row, text]);
-        pending.add(id);
-        return ok;
-      },
-    },
-    *poll(sql) {
-      const due = jobs.splice(0);
-      if (due[0]) yield* sleep(300);
-      for (const [row, text] of due) {
-        yield* sql.update("things", { id: row.id }, () => job(row, text));
-        pending.delete(row.id);
-      }
-    },
-  };
-}
-
-/** A correct application: `render` freezes the thing, so that `rename` skips it, and the job sets its state to `after`. */
-function freezes(after: string): Feature {
-  const feature = renders(() => ({ state: after }));
-  const { rename } = renders(ownField, undefined, { state: "" }).routes;
-  return {
-    ...feature,
-    steps: { ...feature.steps, rename: { ...hasText, rejected: `\${status === 409}` } },
-    routes: {
-      rename: refusing(rename, ({ state }) => state === "archived", 409),
-      *render(request) {
-        yield* request.sql.update("things", { id: request.id }, () => ({ state: "frozen" }));
-        return yield* (feature.routes["render"] as Route)(request);
-      },
-    },
-  };
-}
-
-function refusing(route: Route | undefined, when: (row: Row) => boolean, status: number): Route {
-  return function* (request) {
-    const [row] = yield* request.sql.select("things", { id: request.id });
-    return when(row as Row) ? status : yield* (route as Route)(request);
-  };
-}
-
-/** The job undoes `rename`, which gets this status once the job has run. */
-function refusesAfterJob(status: number): Feature {
-  const feature = renders(wholeRow);
-  const rename = refusing(feature.routes["rename"], ({ names }) => names.length > 0, status);
-  return { ...feature, routes: { ...feature.routes, rename } };
-}
-
-/** `set` changes the thing without a unique value. */
-function withSet(feature: Feature, change: (row: Row) => Partial<Row>, takesMs = 0): Feature {
-  function* set({ sql, id }: Request) {
-    yield* sleep(takesMs);
-    return (yield* sql.update("things", { id }, change)) && ok;
-  }
-  return { ...feature, steps: { ...feature.steps, set: {} }, routes: { ...feature.routes, set } };
-}
-
-/** The job belongs to `create`. It reads the thing after `readsMs`, and writes 400 ms later. */
-function createsLate(job: Job, readsMs = 0): Feature {
-  const due: Row[] = [];
-  const { steps = {}, routes } = renders(job, ["rename"]);
-  return {
-    steps,
-    routes: {
-      ...routes,
-      *create({ sql, text }) {
-        const [row] = yield* sql.insert("things", { text });
-        due.push(row as Row);
-        return { body: row?.id };
-      },
-    },
-    *poll(sql) {
-      const rows = due.splice(0);
-      if (!rows[0]) return;
-      yield* sleep(readsMs);
-      for (const [at, { id }] of readsMs ? rows.entries() : [])
-        rows[at] = (yield* sql.select("things", { id }))[0] as Row;
-      yield* sleep(400);
-      for (const row of rows) yield* sql.update("things", { id: row.id }, () => job(row, row.text));
-    },
-  };
-}
 
 function outcomeOf(t: Test, feature: Feature, pair: string) {
   const { verdict, trials } = run(t, feature, pair);
