@@ -17,6 +17,8 @@ export type Suspect = {
   readonly control: ObservedTrial;
   readonly value: Shown;
   readonly missing: readonly Schedule[];
+  /** The job may have removed the value on purpose, and no other order can show that. */
+  readonly mayBeIntended?: boolean;
 };
 
 type Marked = Shown & { readonly field: string; readonly mark: string };
@@ -37,16 +39,18 @@ export function uniqueSuspects(order: Order, all: readonly ObservedTrial[]): Sus
   );
 }
 
-/** The other values, such as flags and counts, that a control lacks and the other order has. `tests` are the races of the pair. */
+/**
+ * The other values, such as flags and counts, that a control lacks and the other order has. If that order ends in a rejection, it
+ * has no job that could purge a unique value, so those need the same evidence. `tests` are the races of the pair.
+ */
 export function otherSuspects(
   order: Order,
   all: readonly ObservedTrial[],
   tests: readonly ObservedTrial[],
 ): Suspect[] {
-  const [first = "", last = ""] = order;
-  const [reversed] = plainOf(last + first, all);
+  const [reversed] = reversedOf(order, all);
   if (reversed === undefined) return [];
-  const prefixes = [0, 1].map((slot) => prefixOf(reversed, slot));
+  const prefixes = succeeded(reversed) ? [0, 1].map((slot) => prefixOf(reversed, slot)) : [];
   const isOther = ({ read, path, expected, observed }: Difference) => {
     const { promisedBy, isChange } = reversed.reads[read] ?? {};
     const words = [...path, ...marksOf([...expected, ...observed])].join();
@@ -62,7 +66,9 @@ export function otherSuspects(
         const due = textOf(place.expected);
         const value: Shown = { read: place.read, isIn: (one) => textAt(one, place) === due };
         const missing = lacks(control, value) && missingFor(place, order, all);
-        return missing ? { control, value, missing: missing.map((one) => ({ order: one })) } : [];
+        if (!missing) return [];
+        const mayBeIntended = !succeeded(reversed) && hasTraceOfLast(control, all);
+        return { control, value, missing: missing.map((one) => ({ order: one })), mayBeIntended };
       }),
   );
 }
@@ -73,11 +79,13 @@ export function otherSuspects(
  */
 function missingFor(
   place: Difference,
-  [first = "", last = ""]: Order,
+  order: Order,
   all: readonly ObservedTrial[],
 ): Order[] | undefined {
-  const orders = [first, last, "", last + first];
-  const texts = orders.map((order) => plainOf(order, all).map((one) => textAt(one, place)));
+  const [first = "", last = ""] = order;
+  const controls = new Map([first, last, ""].map((one) => [one, plainOf(one, all)]));
+  controls.set(last + first, reversedOf(order, all));
+  const texts = [...controls.values()].map((same) => same.map((one) => textAt(one, place)));
   if (texts.some((same) => new Set(same).size > 1)) return undefined;
   const [ofFirst, ofLast, atStart, ofReversed] = texts.map(([text]) => text);
   if (ofFirst === undefined) return [first];
@@ -86,7 +94,15 @@ function missingFor(
   const isContested = ofFirst !== atStart && ofLast === ofReversed;
   if (ofFirst !== textOf(place.observed) || (isKnown && (ofLast === atStart || isContested)))
     return undefined;
-  return orders.filter((order) => plainOf(order, all).length < agreeingMin);
+  return [...controls].flatMap(([one, { length }]) => (length < agreeingMin ? [one] : []));
+}
+
+/** Whether a control differs from its first request alone, as it does if a job has cleared a flag and acted on it. */
+function hasTraceOfLast(control: ObservedTrial, all: readonly ObservedTrial[]): boolean {
+  const [alone, ...equals] = plainOf(orderOf(control).slice(0, 1), all);
+  const isStable = (place: Difference) =>
+    equals.every((one) => textAt(one, place) === textOf(place.expected));
+  return alone === undefined || differences(alone.state, control.state).some(isStable);
 }
 
 /** The marks of the setup that a control shows. */
@@ -107,9 +123,22 @@ export function succeeded({ calls }: ObservedTrial): boolean {
 
 /** The controls of an order that succeeded, and had no wait and no extra read. */
 export function plainOf(order: Order, all: readonly ObservedTrial[]): ObservedTrial[] {
-  return all.filter(
-    (one) => orderOf(one) === order && !one.schedule?.isAfterWork && !one.atOnce && succeeded(one),
-  );
+  return all.filter((one) => isPlain(one, order) && succeeded(one));
+}
+
+/** The plain controls of the other order. There, the last request may rule out the first, as a deletion does. */
+function reversedOf(
+  [first = "", last = ""]: Order,
+  all: readonly ObservedTrial[],
+): ObservedTrial[] {
+  const isRuledOut = ({ calls: [one, next] }: ObservedTrial) =>
+    one?.outcome === "ok" && !one.isAmbiguous && next?.outcome === "rejected";
+  const whole = plainOf(last + first, all);
+  return whole[0] ? whole : all.filter((one) => isPlain(one, last + first) && isRuledOut(one));
+}
+
+function isPlain(control: ObservedTrial, order: Order): boolean {
+  return orderOf(control) === order && !control.schedule?.isAfterWork && !control.atOnce;
 }
 
 /** The values of a control's last request that only the other order has. If both write a field, either may rightly win it. */

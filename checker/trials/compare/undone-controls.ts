@@ -32,10 +32,10 @@ export type SortedControls = {
 
 /**
  * A value that a control may have lost. To decide that takes another control, a response after the work, a read in time, or an order
- * that the setup does not allow.
+ * that the setup or a rejection does not allow.
  */
 type Suspicion = Omit<Suspect, "missing"> & {
-  readonly lack: "control" | "answer" | "read" | "order";
+  readonly lack: "control" | "answer" | "read" | "order" | "reversal";
 };
 
 type Decision = Omit<SortedControls, "legal">;
@@ -137,6 +137,7 @@ function afterWork(
     ({ value }) =>
       !needsProbe || probes.some((one) => value.isIn(atOnce(one)) && lacks(one, value)),
   );
+  if (lost[0] && lost.every((one) => one.mayBeIntended)) return pending(lost, "reversal", []);
   if (lost[0]) {
     const lateWrite = waiting.find((one) => one.lateWrite)?.lateWrite;
     const undone = [...new Set(lost.map(({ control }) => control))].map(

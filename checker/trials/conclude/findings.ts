@@ -191,10 +191,11 @@ function shareOf({ count, total, deviation }: Found): string {
   return `${count} of ${plural(total, deviation ? "trial" : "fresh start")}`;
 }
 
-function adviceOf({ code, explained }: Found): string {
-  return code === "unconfirmed"
-    ? impossibleAdvice
-    : (explained?.pattern?.remedy ?? rows[code].advice);
+function adviceOf({ code, trial, explained }: Found): string {
+  if (code === "unconfirmed") return impossibleAdvice;
+  if (trial.isUndone)
+    return "Make the background work write only its own fields, and only if the object still exists";
+  return explained?.pattern?.remedy ?? rows[code].advice;
 }
 
 function describeEvent({ trial, symptom }: Found, run: ExplorationRun): string {

@@ -222,6 +222,10 @@ function suspicionsIn({ pair, unresolved }: PairComparison): Occurrence[] {
         `no control can show whether that is intended: an older value came back, unless ${last} waited for that work`,
         "Look for a job that saves data that it read before the request",
       ],
+      reversal: [
+        `no control can show whether that is intended, because ${first} is rejected after ${last}`,
+        "Look for a job that saves data that it read before the request",
+      ],
     }[lack];
     return {
       code: "not-compared",

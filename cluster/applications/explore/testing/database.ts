@@ -203,7 +203,7 @@ export class Connection {
   }
 
   *#inserted(table: string, values: Where, mayExist: boolean): Routine<Row[] | string> {
-    const row = { ...blank, ...values, id: ++this.#db.lastId };
+    const row = { ...blank, ...values, id: values.id ?? ++this.#db.lastId };
     const key = this.#db.indexes[table]?.map((column) => [column, row[column]]);
     if (key) yield* this.#acquire(`${table} ${key}`);
     if (key && this.#find(table, Object.fromEntries(key))[0]) return mayExist ? [] : "23505";

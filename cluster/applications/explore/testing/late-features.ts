@@ -28,7 +28,8 @@ export function renders(
       },
       *render({ sql, id, text }) {
         const [row] = yield* sql.select("things", { id });
-        if (!pending.has(id)) jobs.push([row as Row, text]);
+        if (row === undefined) return 404;
+        if (!pending.has(id)) jobs.push([row, text]);
         pending.add(id);
         return ok;
       },
@@ -37,7 +38,9 @@ export function renders(
       const due = jobs.splice(0);
       if (due[0]) yield* sleep(300);
       for (const [row, text] of due) {
-        yield* sql.update("things", { id: row.id }, () => job(row, text));
+        const [saved] = yield* sql.update("things", { id: row.id }, () => job(row, text));
+        // Like an upsert, a job that saves the id creates a missing row.
+        if (!saved && job(row, text)?.id) yield* sql.insert("things", { ...job(row, text) });
         pending.delete(row.id);
       }
     },
@@ -73,6 +76,16 @@ export function refusesAfterJob(status: number): Feature {
   const feature = renders(wholeRow);
   const rename = refusing(feature.routes["rename"], ({ names }) => names.length > 0, status);
   return { ...feature, routes: { ...feature.routes, rename } };
+}
+
+/** `end` applies `change` to the thing, and then rules out `render`. A change to undefined deletes the thing. */
+export function withEnd(feature: Feature, change: Job, step: object = {}): Feature {
+  function* end({ sql, id, text }: Request) {
+    return (yield* sql.update("things", { id }, (row) => change(row, text)))[0] ? ok : 404;
+  }
+  const hasEnded = (row: Row | undefined) => row?.state !== "";
+  const render = refusing(feature.routes["render"], hasEnded, 409);
+  return { ...feature, steps: { ...feature.steps, end: step }, routes: { render, end } };
 }
 
 /** `set` changes the thing without a unique value. */

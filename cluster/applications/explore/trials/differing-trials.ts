@@ -10,7 +10,7 @@ export function differingTrials(
   const { deviations, unresolved } = seen.compare(pair);
   // A control counts as a test if a late write has undone it, or if a cache may be what hides its value.
   const unread = unresolved.flatMap(({ control, lack }) =>
-    lack === "read" || lack === "order" ? control : [],
+    lack === "control" || lack === "answer" ? [] : control,
   );
   const differing = [...deviations.map(({ trial }) => trial), ...unread];
   const differs = ({ id }: TrialLine) => differing.some((trial) => trial.id === id);
