@@ -94,7 +94,7 @@ t.test("a login that a follower declines goes to the next node, and shows no tok
   t.match(await read(), { type: "ok" });
 });
 
-t.test("a login passes a stopped node, which may also be the only one to accept it", async (t) => {
+t.test("a login skips a stopped node, which may also be the only one to accept it", async (t) => {
   const keys = `auth: { http: POST /login, token: "\${body.token}" }
 headers: { Authorization: "Bearer \${token}" }
 model: register

@@ -86,7 +86,7 @@ t.test("a request moves to the next node only if it certainly had no effect", as
   t.match(await leaderless("get"), { type: "fail", error: "503 not the leader" });
 });
 
-t.test("a pinned client passes a stopped node on its way to the leader", async (t) => {
+t.test("a pinned client skips a stopped node on its way to the leader", async (t) => {
   const leader = await listen(t, etagStore());
   const follower = await listen(t, (_, response) => response.writeHead(503).end("not the leader"));
   const settings = { tryNextNode: [/not the leader/], route: "pinned" } as const;
