@@ -29,11 +29,12 @@ export function awaitingWork(
     runner.seen.compare(pair).tests.some((one) => one.isUndone && one.schedule?.order === order);
 
   /** Returns the calls during the wait. */
-  function* workOf(f: string | undefined): Routine<SeenCall[]> {
+  function* workOf(f: string | undefined, resume?: () => Routine): Routine<SeenCall[]> {
     onProgress(
       `${pair.name}: waiting ${waitMs / 1000}s to see whether background work of ${f} undoes ${other}`,
     );
     yield* profiler?.watch.take() ?? [];
+    yield* resume?.() ?? [];
     const later: SeenCall[] = [];
     for (const wait = new Deadline(clock, waitMs); !wait.isDue() && !runner.mustStop();) {
       yield* sleep(waitsMs.soon);
@@ -43,11 +44,12 @@ export function awaitingWork(
     return later;
   }
 
-  return function* (send, marks) {
+  return function* (send, marks, resume) {
     if (namesWrite || first === undefined) yield* workOf("the setup");
     if (first === undefined) return { sent: [yield* send(last)] };
     const sent = yield* send(first);
-    const later = yield* workOf(pair.operations[first]);
+    // The gate that pauses the setup's work may also pause that of the first request.
+    const later = yield* workOf(pair.operations[first], resume);
     const call = namesWrite && overwriteIn(later, profiler.usualCalls(other) ?? [], marks);
     const lateWrite = call && `${labelOf(call)} (${call.caller} → ${call.callee})`;
     return { sent: [sent, yield* send(last)], ...(lateWrite && { lateWrite }) };

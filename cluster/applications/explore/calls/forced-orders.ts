@@ -78,8 +78,8 @@ export class ForcedOrders {
   /** Adds the failed call that may explain a server error. */
   #withFailure(conduct: Conduct): Conduct {
     const { watch } = this.#profiler;
-    return function* (send, marks) {
-      const conducted = yield* conduct(send, marks);
+    return function* (send, marks, resume) {
+      const conducted = yield* conduct(send, marks, resume);
       if (conducted.sent.every(({ call }) => (call.status ?? 0) < 500)) return conducted;
       yield* watch.refresh();
       const call = watch.failed;

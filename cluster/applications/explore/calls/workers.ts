@@ -38,7 +38,9 @@ export class BackgroundWorkers implements Workers {
   }
 
   stagingOf(pair: PlannedPair, { setup }: Scenario): Staging | undefined {
-    const step = pair.roles?.includes("work") ? pair.step : this.#overtaking.get(pair.name);
+    // The setup that was overtaken may have given way to one without that step.
+    const overtaking = setup.find((f) => f === this.#overtaking.get(pair.name));
+    const step = pair.roles?.includes("work") ? pair.step : overtaking;
     if (!step && pair.scenario !== "apart" && pair.scenario !== "first") return undefined;
     const end = step && pair.scenario !== "early" ? setup.indexOf(step) : undefined;
     const earlier = setup.slice(0, end).flatMap((f) => this.#profiler.workOf(f) ?? []);

@@ -25,10 +25,11 @@ import { readOf } from "./trial-reads.ts";
 
 export type Action = Schedule & { readonly isControl: boolean };
 
-/** Carries out a schedule. `marks` are the numbers in the trial's values. */
+/** Carries out a schedule. `marks` are the numbers in the trial's values. `resume` lets paused background work continue. */
 export type Conduct = (
   send: (slot: number) => Routine<Sent>,
   marks: readonly string[],
+  resume: () => Routine,
 ) => Routine<Conducted>;
 
 /** `hold` is that of the schedule, with the calls that were blocked. */
@@ -72,6 +73,8 @@ type TrialInProgress = {
   readonly setup: TrialCall[];
 };
 
+type SnapshotOf = (sent: SentTrial) => Routine<Snapshot>;
+
 /** An actor that is ready. */
 type Player = { readonly own?: OwnCall; send(via: Via): Routine<Sent> };
 
@@ -87,8 +90,10 @@ export class TrialSender {
   readonly #options: SenderOptions;
   readonly #progress: Progress;
   readonly #reads: ReadonlyMap<string, SnapshotRead>;
+  readonly #snapshotOf: SnapshotOf;
 
-  constructor(options: SenderOptions, progress: Progress) {
+  constructor(options: SenderOptions, progress: Progress, snapshotOf: SnapshotOf) {
+    this.#snapshotOf = snapshotOf;
     this.#options = options;
     this.#progress = progress;
     this.calls = new TrialCalls(options);
@@ -215,13 +220,16 @@ export class TrialSender {
     action: Action,
     conduct: Conduct,
   ): Routine<SentTrial> {
-    const { objects, scenario, setup } = trial;
+    const { objects, scenario, setup, staging } = trial;
     const { id, pair } = objects;
     const { isControl, ...schedule } = action;
     const isOnOne = action.isOnOneReplica || usesOneReplica(pair);
     const { sent, hold, ...seen } = yield* conduct(
       (slot) => (players[slot] as Player).send([slot, isOnOne ? 0 : slot]),
       this.#options.values.marksOf(id),
+      function* () {
+        yield* staging?.end() ?? [];
+      },
     );
     const [first] = sent;
     if (isControl && first?.call.outcome === "ok") {
@@ -249,7 +257,10 @@ export class TrialSender {
       const prefix = labelOf(responsePrefix, isMirrored ? call.slot : 0);
       return response ? [[`${prefix} to ${response.responseTo}`, response]] : [];
     });
-    return { objects, action, line, first, responses: Object.fromEntries(responses) };
+    const played = { objects, action, line, first, responses: Object.fromEntries(responses) };
+    if (!action.isReadAtOnce) return played;
+    // The read must precede the paused work, and the shared numbers, which wait for all work.
+    return { ...played, line: { ...line, readsAtOnce: yield* this.#snapshotOf(played) } };
   }
 
   /** The calls of a sign-up must not count as those of the first operation. */

@@ -81,7 +81,7 @@ export class TrialRunner {
   constructor(options: ExplorerOptions) {
     this.#progress = new Progress(options.clock, options.onProgress);
     this.options = { ...options, onProgress: (line) => this.#progress.print(line) };
-    this.sender = new TrialSender(options, this.#progress);
+    this.sender = new TrialSender(options, this.#progress, (sent) => this.snapshotOf(sent));
     this.#snapshots = new Snapshots(options);
     this.#numbers = new SharedNumbers(options, this.#snapshots);
     this.#start = new Deadline(options.clock, options.recoveryMs);
@@ -217,7 +217,7 @@ export class TrialRunner {
   *#sendOnce({ pair }: Group, scenario: Scenario, action: Action, conduct: Conduct | undefined) {
     const staging = this.workers?.stagingOf(pair, scenario);
     const sending = this.sender.send(pair, scenario, action, conduct, staging);
-    const sent = yield* this.#numbers.around(pair, this.#readAtOnce(sending));
+    const sent = yield* this.#numbers.around(pair, sending);
     const isRefused = this.sender.calls.wasRefused;
     const isLate = isRefused && action.isControl && !("cause" in sent) && sent.first?.problem;
     const isOvertaken = isLate && this.workers && (yield* this.workers.noteRefusal(pair, scenario));
@@ -282,13 +282,6 @@ export class TrialRunner {
   *snapshotOf(sent: SentTrial): Routine<Snapshot> {
     const shared = yield* this.options.readShared();
     return (yield* this.#snapshots.takeAll([sent], 0, shared, () => false, false)).get(sent) ?? {};
-  }
-
-  /** The read must precede the shared numbers, which wait for the background work. */
-  *#readAtOnce(sending: Routine<SentTrial | Obstacle>): Routine<SentTrial | Obstacle> {
-    const sent = yield* sending;
-    if ("cause" in sent || !sent.action.isReadAtOnce) return sent;
-    return { ...sent, line: { ...sent.line, readsAtOnce: yield* this.snapshotOf(sent) } };
   }
 
   record(line: JournalLine): void {
