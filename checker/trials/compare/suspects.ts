@@ -4,7 +4,7 @@ import type { Actor, Schedule } from "../lines.ts";
 import { fieldOf, type Location, placesWithin, valuesAt } from "../normalize/places.ts";
 import { marksOf, textOf } from "../normalize/values.ts";
 import { marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
-import { type Difference, differences } from "./differences.ts";
+import { type Difference, differences, stateDamageOf } from "./differences.ts";
 
 /** What a read shows in some snapshots. */
 type Shown = {
@@ -17,6 +17,8 @@ export type Suspect = {
   readonly control: ObservedTrial;
   readonly value: Shown;
   readonly missing: readonly Schedule[];
+  /** Whether a read before the job shows the change of the last request. A count then still lacks the job's share. */
+  readonly wasStored: Shown["isIn"];
   /** The job may have removed the value on purpose, and no other order can show that. */
   readonly mayBeIntended?: boolean;
 };
@@ -35,13 +37,13 @@ export function uniqueSuspects(order: Order, all: readonly ObservedTrial[]): Sus
     reversed
       .flatMap((other) => missingFrom(control, other))
       .filter((value) => !alone[0] || alone.some(value.isIn))
-      .map((value) => ({ control, value, missing })),
+      .map((value) => ({ control, value, missing, wasStored: value.isIn })),
   );
 }
 
 /**
- * The other values, such as flags and counts, that a control lacks and the other order has. If that order ends in a rejection, it
- * has no job that could purge a unique value, so those need the same evidence. `tests` are the races of the pair.
+ * The other values, such as flags and counts, that a control lacks and the other order has. They include the unique values if the
+ * other order ends in a rejection, because `uniqueSuspects` needs a job in both orders. `tests` are the races of the pair.
  */
 export function otherSuspects(
   order: Order,
@@ -65,10 +67,15 @@ export function otherSuspects(
       .flatMap((place) => {
         const due = textOf(place.expected);
         const value: Shown = { read: place.read, isIn: (one) => textAt(one, place) === due };
-        const missing = lacks(control, value) && missingFor(place, order, all);
+        const missing = lacks(control, value) && missingFor(place, control, all);
         if (!missing) return [];
-        const mayBeIntended = !succeeded(reversed) && hasTraceOfLast(control, all);
-        return { control, value, missing: missing.map((one) => ({ order: one })), mayBeIntended };
+        // A job may act on a flag and then clear it, but it must not bring back what was deleted.
+        const mayBeIntended = !succeeded(reversed) && stateDamageOf(place) !== "extra-effect";
+        const alone = plainOf(order.slice(1), all).map((one) => textAt(one, place));
+        const early = [due, ...alone].filter((text) => text !== textOf(place.observed));
+        const wasStored: Shown["isIn"] = (one) => early.includes(textAt(one, place));
+        const orders = missing.map((one) => ({ order: one }));
+        return { control, value, missing: orders, wasStored, mayBeIntended };
       }),
   );
 }
@@ -79,9 +86,10 @@ export function otherSuspects(
  */
 function missingFor(
   place: Difference,
-  order: Order,
+  control: ObservedTrial,
   all: readonly ObservedTrial[],
 ): Order[] | undefined {
+  const order = orderOf(control);
   const [first = "", last = ""] = order;
   const controls = new Map([first, last, ""].map((one) => [one, plainOf(one, all)]));
   controls.set(last + first, reversedOf(order, all));
@@ -92,17 +100,19 @@ function missingFor(
   const isKnown = ofLast !== undefined && atStart !== undefined;
   // If both set the place, either may rightly win it. If both add to it, neither may.
   const isContested = ofFirst !== atStart && ofLast === ofReversed;
-  if (ofFirst !== textOf(place.observed) || (isKnown && (ofLast === atStart || isContested)))
-    return undefined;
+  // After a rejection, each shared place looks contested. Something must then remain of the last request.
+  const mayWin = () => plainOf(last + first, all)[0] !== undefined || hasTraceOfLast(control, all);
+  const isExplained = isKnown && (ofLast === atStart || (isContested && mayWin()));
+  if (ofFirst !== textOf(place.observed) || isExplained) return undefined;
   return [...controls].flatMap(([one, { length }]) => (length < agreeingMin ? [one] : []));
 }
 
-/** Whether a control differs from its first request alone, as it does if a job has cleared a flag and acted on it. */
+/** Whether a control differs from its first request alone. It takes two controls of that request to tell a change from an id. */
 function hasTraceOfLast(control: ObservedTrial, all: readonly ObservedTrial[]): boolean {
   const [alone, ...equals] = plainOf(orderOf(control).slice(0, 1), all);
   const isStable = (place: Difference) =>
     equals.every((one) => textAt(one, place) === textOf(place.expected));
-  return alone === undefined || differences(alone.state, control.state).some(isStable);
+  return Boolean(alone && equals[0] && differences(alone.state, control.state).some(isStable));
 }
 
 /** The marks of the setup that a control shows. */
@@ -132,7 +142,7 @@ function reversedOf(
   all: readonly ObservedTrial[],
 ): ObservedTrial[] {
   const isRuledOut = ({ calls: [one, next] }: ObservedTrial) =>
-    one?.outcome === "ok" && !one.isAmbiguous && next?.outcome === "rejected";
+    one?.outcome === "ok" && !one.isAmbiguous && next?.outcome !== "ok" && !next?.isUnanswered;
   const whole = plainOf(last + first, all);
   return whole[0] ? whole : all.filter((one) => isPlain(one, last + first) && isRuledOut(one));
 }

@@ -34,7 +34,7 @@ export type SortedControls = {
  * A value that a control may have lost. To decide that takes another control, a response after the work, a read in time, or an order
  * that the setup or a rejection does not allow.
  */
-type Suspicion = Omit<Suspect, "missing"> & {
+type Suspicion = Pick<Suspect, "control" | "value"> & {
   readonly lack: "control" | "answer" | "read" | "order" | "reversal";
 };
 
@@ -89,7 +89,7 @@ function onceStored(
 ): Suspect[] {
   const early = probesIn(order, all).map(atOnce);
   return suspects.flatMap((one) => {
-    if (one.missing[0] || early.some(one.value.isIn)) return one;
+    if (one.missing[0] || early.some(one.wasStored)) return one;
     return early.length < probesMax ? { ...one, missing: [{ order, isReadAtOnce: true }] } : [];
   });
 }
@@ -98,7 +98,7 @@ function onceStored(
  * A control is undone if it lacks a value of its last request, although three other controls rule out a correct application: the
  * other order a job that replaces or purges the value, the request alone a field that only copies it, and a control that waits
  * for the background work a request that the first one has turned into a no-op. The work may also end such a no-op, so a probe
- * must show that the value was there.
+ * must show that the value was there. If the other order has no job, the loss may stay undecided (`mayBeIntended`).
  */
 function decide(
   suspects: readonly Suspect[],
@@ -134,8 +134,8 @@ function afterWork(
   );
   const probes = probesIn(order, all);
   const lost = kept.filter(
-    ({ value }) =>
-      !needsProbe || probes.some((one) => value.isIn(atOnce(one)) && lacks(one, value)),
+    ({ value, wasStored }) =>
+      !needsProbe || probes.some((one) => wasStored(atOnce(one)) && lacks(one, value)),
   );
   if (lost[0] && lost.every((one) => one.mayBeIntended)) return pending(lost, "reversal", []);
   if (lost[0]) {

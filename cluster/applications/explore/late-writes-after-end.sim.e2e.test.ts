@@ -1,32 +1,36 @@
 // `end` rules out `render`, so only one of their orders has a job.
 import t from "tap";
 import { hasText } from "./testing/framework.ts";
-import { type Job, ownField, renders, wholeRow, withEnd } from "./testing/late-features.ts";
+import {
+  type Job,
+  overtaken,
+  ownField,
+  renders,
+  wholeRow,
+  withEnd,
+  withSet,
+} from "./testing/late-features.ts";
 import { run } from "./testing/run-feature.ts";
 
 const closes: Job = (_, text) => ({ state: "closed", text });
 
-function explore(job: Job, change: Job, step?: object) {
-  const result = run(t, withEnd(renders(job, ["render"]), change, step), "render+end");
+function explore(job: Job, ...end: [change: Job, step?: object, status?: number]) {
+  const result = run(t, withEnd(renders(job, ["render"]), ...end), "render+end");
   return { ...result, waits: result.trials.filter(({ schedule }) => schedule?.isAfterWork).length };
 }
 
-t.test("a late write must not bring back a deleted or closed object", async (t) => {
-  const ends: Record<string, [change: Job, step?: object]> = {
-    status: [() => undefined],
-    "body.state": [() => ({ state: "closed" })],
-    "body.text": [closes, hasText],
-  };
+t.test("a late write must not bring back a deleted object", async (t) => {
   const scenarios = ["end ran after the response to render"];
   const advice = "write only its own fields, and only if the object still exists";
+  const deletes = () => undefined;
 
-  for (const [name, end] of Object.entries(ends)) {
-    t.match(explore(wholeRow, ...end), {
+  for (const status of [404, 500])
+    t.match(explore(wholeRow, deletes, {}, status), {
       verdict: "invalid",
-      results: [{ name, scenarios, advice }],
+      results: [{ name: "status", scenarios, advice }],
     });
-    t.has(explore(ownField, ...end), { verdict: "valid", waits: 0 }, name);
-  }
+  t.has(explore(ownField, deletes), { verdict: "valid", waits: 0 });
+  t.has(explore(ownField, closes, hasText), { verdict: "valid", waits: 0 });
 });
 
 t.test("a job may replace or delete what the last request has set", async (t) => {
@@ -40,15 +44,34 @@ t.test("a job may replace or delete what the last request has set", async (t) =>
     t.has(explore(job, closes, hasText), { verdict: "valid", waits: 0 }, name);
 });
 
-t.test("a loss of only a part of the last request is undecided", async (t) => {
-  // A job that resets a flag after it has acted on it looks the same.
-  const resetsFlag: Job = () => ({ count: 0 });
+t.test("any other loss is undecided, because a job may clear a flag on purpose", async (t) => {
+  const losses: Record<string, [job: Job, change: Job, step?: object]> = {
+    "a flag": [() => ({ count: 0 }), () => ({ state: "closed", count: 1 })],
+    "a status that both set": [() => ({ state: "done" }), () => ({ state: "cancelled" })],
+  };
+  const undecided = { code: "not-compared", text: "because render fails after end" };
 
-  t.match(
-    explore(resetsFlag, () => ({ state: "closed", count: 1 })),
-    {
-      verdict: "unknown",
-      results: [{ code: "not-compared", text: "because render is rejected after end" }],
-    },
+  for (const [name, loss] of Object.entries(losses))
+    t.match(explore(...loss), { verdict: "unknown", results: [undecided] }, name);
+});
+
+t.test("a setup that was given up does not keep the job paused", async (t) => {
+  // The first setup of `set` ends the thing, so `render` is rejected there.
+  const ending = withEnd(renders(wholeRow, ["render"]), () => ({ state: "closed" }));
+
+  t.has(
+    run(
+      t,
+      withSet(ending, () => ({ count: 1 })),
+      "render+set",
+    ),
+    { verdict: "invalid" },
   );
+});
+
+t.test("a late write shows even if the setup's work must be paused", async (t) => {
+  const resets: Job = ({ state }) => ({ state });
+
+  t.has(run(t, overtaken(resets), "set+render"), { verdict: "invalid" });
+  t.has(run(t, overtaken(ownField), "set+render"), { verdict: "valid" });
 });

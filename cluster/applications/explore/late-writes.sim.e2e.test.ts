@@ -74,6 +74,18 @@ t.test("a late write must not undo a status or a count", async (t) => {
   }
 });
 
+t.test("a job must not compute a count from a stale read", async (t) => {
+  const adds = withSet(
+    renders(({ count }) => ({ count: count + 10 }), ["render"]),
+    ({ count }) => ({ count: count + 1 }),
+  );
+
+  t.match(run(t, adds, "render+set"), {
+    verdict: "invalid",
+    results: [{ name: "body.count", scenarios: ["set ran after the response to render"] }],
+  });
+});
+
 t.test("two requests may compete for a status, and cost no wait", async (t) => {
   const finishes: Job = ({ state }) => ({ state: state || "rendered" });
   const cancels = withSet(renders(finishes, ["render"]), () => ({ state: "cancelled" }));

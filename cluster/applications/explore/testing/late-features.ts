@@ -79,12 +79,12 @@ export function refusesAfterJob(status: number): Feature {
 }
 
 /** `end` applies `change` to the thing, and then rules out `render`. A change to undefined deletes the thing. */
-export function withEnd(feature: Feature, change: Job, step: object = {}): Feature {
+export function withEnd(feature: Feature, change: Job, step: object = {}, status = 409): Feature {
   function* end({ sql, id, text }: Request) {
     return (yield* sql.update("things", { id }, (row) => change(row, text)))[0] ? ok : 404;
   }
   const hasEnded = (row: Row | undefined) => row?.state !== "";
-  const render = refusing(feature.routes["render"], hasEnded, 409);
+  const render = refusing(feature.routes["render"], hasEnded, status);
   return { ...feature, steps: { ...feature.steps, end: step }, routes: { render, end } };
 }
 
@@ -123,6 +123,33 @@ export function createsLate(job: Job, readsMs = 0): Feature {
         rows[at] = (yield* sql.select("things", { id }))[0] as Row;
       yield* sleep(400);
       for (const row of rows) yield* sql.update("things", { id: row.id }, () => job(row, row.text));
+    },
+  };
+}
+
+/** `set` is rejected once the job of `create` has run, which is too soon for it unless that job is paused. */
+export function overtaken(job: Job): Feature {
+  const due: [Row, Job][] = [];
+  function* create({ sql, text }: Request) {
+    const [row] = yield* sql.insert("things", { text });
+    due.push([row as Row, () => ({ count: 1 })]);
+    return { body: row?.id };
+  }
+  function* render({ sql, id }: Request) {
+    due.push([(yield* sql.select("things", { id }))[0] as Row, job]);
+    return ok;
+  }
+  function* set({ sql, id }: Request) {
+    yield* sleep(400);
+    const change = () => ({ state: "approved" });
+    return (yield* sql.update("things", { id, count: 0 }, change))[0] ? ok : 409;
+  }
+  return {
+    steps: { set: {}, render: {} },
+    routes: { create, render, set },
+    *poll(sql) {
+      for (const [row, work] of due.splice(0))
+        yield* sql.update("things", { id: row.id }, () => work(row, ""));
     },
   };
 }
