@@ -1,10 +1,10 @@
 // Finds the values that a late write may have taken from a control, for `undone-controls.ts` to decide. An order such as `10` names
 // the actors of a control, and a mark is the placeholder of a unique value.
 import type { Actor, Schedule } from "../lines.ts";
-import { fieldOf, type Location, placesWithin, valuesAt } from "../normalize/places.ts";
-import { marksOf, textOf } from "../normalize/values.ts";
+import { fieldOf, isItem, type Location, placesWithin, valuesAt } from "../normalize/places.ts";
+import { marksOf, numberOf, textOf } from "../normalize/values.ts";
 import { marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
-import { type Difference, differences, stateDamageOf } from "./differences.ts";
+import { type Difference, differences, growthOf } from "./differences.ts";
 
 /** What a read shows in some snapshots. */
 type Shown = {
@@ -69,13 +69,14 @@ export function otherSuspects(
         const value: Shown = { read: place.read, isIn: (one) => textAt(one, place) === due };
         const missing = lacks(control, value) && missingFor(place, control, all);
         if (!missing) return [];
-        // A job may act on a flag and then clear it, but it must not bring back what was deleted.
-        const mayBeIntended = !succeeded(reversed) && stateDamageOf(place) !== "extra-effect";
-        const alone = plainOf(order.slice(1), all).map((one) => textAt(one, place));
-        const early = [due, ...alone].filter((text) => text !== textOf(place.observed));
-        const wasStored: Shown["isIn"] = (one) => early.includes(textAt(one, place));
-        const orders = missing.map((one) => ({ order: one }));
-        return { control, value, missing: orders, wasStored, mayBeIntended };
+        return {
+          control,
+          value,
+          missing: missing.map((one) => ({ order: one })),
+          wasStored: earlyTest(place, order, all),
+          // A job may act on a flag and then clear it, but it must not bring back what was deleted.
+          mayBeIntended: !succeeded(reversed) && !isRestored(place, all),
+        };
       }),
   );
 }
@@ -105,6 +106,30 @@ function missingFor(
   const isExplained = isKnown && (ofLast === atStart || (isContested && mayWin()));
   if (ofFirst !== textOf(place.observed) || isExplained) return undefined;
   return [...controls].flatMap(([one, { length }]) => (length < agreeingMin ? [one] : []));
+}
+
+/** Before the job, a count has the value of the last request alone. That proves nothing if the first request passes through it. */
+function earlyTest(
+  place: Difference,
+  [first = "", last = ""]: Order,
+  all: readonly ObservedTrial[],
+): Shown["isIn"] {
+  const ofFirst = all.flatMap(({ atOnce, ...one }) =>
+    atOnce && orderOf(one) === first ? textAt({ state: atOnce }, place) : [],
+  );
+  const ofLast = plainOf(last, all)
+    .map((one) => textAt(one, place))
+    .filter((text) => ofFirst[0] && ![...ofFirst, textOf(place.observed)].includes(text));
+  return (one) => [textOf(place.expected), ...ofLast].includes(textAt(one, place));
+}
+
+/** Whether an object or an item of the setup is there, although the other order has deleted it. */
+function isRestored(place: Difference, all: readonly ObservedTrial[]): boolean {
+  const isGone = place.path.length === 0 && [404, 410].includes(numberOf(place.expected));
+  const isOfSetup = plainOf("", all).some((one) => textAt(one, place) === textOf(place.observed));
+  // An item without a mark or an id may be a new one.
+  const isKnownItem = isItem(place) && place.path.at(-1) !== "[]";
+  return isOfSetup && (isGone || (isKnownItem && growthOf(place) > 0));
 }
 
 /** Whether a control differs from its first request alone. It takes two controls of that request to tell a change from an id. */

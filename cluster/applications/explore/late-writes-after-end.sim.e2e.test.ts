@@ -1,6 +1,6 @@
 // `end` rules out `render`, so only one of their orders has a job.
 import t from "tap";
-import { hasText } from "./testing/framework.ts";
+import { hasText, type Request, show } from "./testing/framework.ts";
 import {
   type Job,
   overtaken,
@@ -55,6 +55,28 @@ t.test("any other loss is undecided, because a job may clear a flag on purpose",
     t.match(explore(...loss), { verdict: "unknown", results: [undecided] }, name);
 });
 
+t.test("only what was deleted can come back", async (t) => {
+  const flags = withEnd(
+    renders(() => ({ count: 0 }), ["render"]),
+    () => ({ state: "closed", count: 1 }),
+  );
+  function* locked(request: Request) {
+    const [row] = yield* request.sql.select("things", { id: request.id });
+    return row?.count ? 423 : yield* show(request);
+  }
+  const empties = withEnd(
+    renders(() => ({ names: ["result"] }), ["render"]),
+    () => ({ state: "closed", names: [] }),
+  );
+  const features = {
+    "a flag shows as a status": { ...flags, routes: { ...flags.routes, show: locked } },
+    "a job adds a new item": { ...empties, thing: { names: ["draft"] } },
+  };
+
+  for (const [name, feature] of Object.entries(features))
+    t.not(run(t, feature, "render+end").verdict, "invalid", name);
+});
+
 t.test("a setup that was given up does not keep the job paused", async (t) => {
   // The first setup of `set` ends the thing, so `render` is rejected there.
   const ending = withEnd(renders(wholeRow, ["render"]), () => ({ state: "closed" }));
@@ -74,4 +96,8 @@ t.test("a late write shows even if the setup's work must be paused", async (t) =
 
   t.has(run(t, overtaken(resets), "set+render"), { verdict: "invalid" });
   t.has(run(t, overtaken(ownField), "set+render"), { verdict: "valid" });
+});
+
+t.test("a read at once does not wait at the gate of a paused job", async (t) => {
+  t.has(run(t, overtaken(ownField, true), "set+render"), { verdict: "valid" });
 });

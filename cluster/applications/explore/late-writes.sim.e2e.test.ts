@@ -96,13 +96,16 @@ t.test("two requests may compete for a status, and cost no wait", async (t) => {
 t.test("a count that no read ever showed is not lost, and costs no wait", async (t) => {
   const builds = ({ count }: Row) => ({ state: "", count: count + 1 });
   /** `render` marks the thing as stale, and its job applies `finish` if it still is. */
-  function marking(finish: (row: Row) => Partial<Row>): Feature {
+  function marking(finish: (row: Row) => Partial<Row>, adds = 0): Feature {
     const due: number[] = [];
     return {
       steps: { render: {} },
       routes: {
         *render({ sql, id }) {
-          yield* sql.update("things", { id }, () => ({ state: "stale" }));
+          yield* sql.update("things", { id }, ({ count }) => ({
+            state: "stale",
+            count: count + adds,
+          }));
           due.push(id);
           return ok;
         },
@@ -116,6 +119,9 @@ t.test("a count that no read ever showed is not lost, and costs no wait", async 
   }
   const features = {
     "a request does the work of a debounced job": withSet(marking(builds), builds),
+    "the first request counts too": withSet(marking(builds, 1), (row) =>
+      row.state ? {} : builds(row),
+    ),
     "a request is skipped while a job is pending": withSet(
       marking(() => ({ state: "", text: "rendered" })),
       (row) => (row.state ? {} : builds(row)),

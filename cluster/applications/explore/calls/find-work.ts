@@ -71,6 +71,7 @@ function workIn(
   return {
     start,
     gate: { caller, callee, name, occurrence: 1, isGate: true, ...how },
+    mayHoldReads: start === "request" && first.kind === "read",
     spanMs: calls.at(-1)?.lateMs ?? 0,
     gapMs: gapMinMs + 2 * Math.max(0, ...gaps),
   };

@@ -14,6 +14,8 @@ export type Work = {
   /** A worker polls for it, or blocks on a queue, or the request starts it in its own process. */
   readonly start: "poll" | "queue" | "request";
   readonly gate: Aim;
+  /** The gate may also stop the reads of a snapshot. */
+  readonly mayHoldReads: boolean;
   /** From the response to its last call. */
   readonly spanMs: number;
   /** It has ended once it has made no call for this long. */
@@ -50,6 +52,10 @@ export class Pause implements Staging {
     this.#paused = paused;
     this.#watch = watch;
     this.#clock = clock;
+  }
+
+  get mayHoldReads(): boolean {
+    return this.#paused?.mayHoldReads === true;
   }
 
   *before(step?: string): Routine<string | undefined> {

@@ -1,6 +1,6 @@
 // Features whose background job writes after the response.
 import { sleep } from "../../../../nemesis/actor/interpreter.ts";
-import type { Row } from "./database.ts";
+import type { Connection, Row } from "./database.ts";
 import { type Feature, hasText, ok, type Request, type Route } from "./framework.ts";
 
 /** What the job of `render` writes, given the row that the request read, and the request's text. */
@@ -128,15 +128,15 @@ export function createsLate(job: Job, readsMs = 0): Feature {
 }
 
 /** `set` is rejected once the job of `create` has run, which is too soon for it unless that job is paused. */
-export function overtaken(job: Job): Feature {
-  const due: [Row, Job][] = [];
+export function overtaken(job: Job, runsInRequest = false): Feature {
+  const due: [Row, Job, Connection][] = [];
   function* create({ sql, text }: Request) {
     const [row] = yield* sql.insert("things", { text });
-    due.push([row as Row, () => ({ count: 1 })]);
+    due.push([row as Row, () => ({ count: 1 }), sql]);
     return { body: row?.id };
   }
   function* render({ sql, id }: Request) {
-    due.push([(yield* sql.select("things", { id }))[0] as Row, job]);
+    due.push([(yield* sql.lock("things", { id }))[0] as Row, job, sql]);
     return ok;
   }
   function* set({ sql, id }: Request) {
@@ -148,8 +148,10 @@ export function overtaken(job: Job): Feature {
     steps: { set: {}, render: {} },
     routes: { create, render, set },
     *poll(sql) {
-      for (const [row, work] of due.splice(0))
-        yield* sql.update("things", { id: row.id }, () => work(row, ""));
+      for (const [row, work, own] of due.splice(0)) {
+        if (runsInRequest) yield* own.select("things", { id: row.id });
+        yield* (runsInRequest ? own : sql).update("things", { id: row.id }, () => work(row, ""));
+      }
     },
   };
 }

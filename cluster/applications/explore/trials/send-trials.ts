@@ -41,6 +41,8 @@ export type Conducted = Pick<
 
 /** Controls the background work around one trial. */
 export type Staging = {
+  /** Whether a snapshot must wait for `end`. */
+  readonly mayHoldReads?: boolean;
   /** Runs before each step of the setup, and before the actors. Returns a clause if the trial cannot go on. */
   before(step?: string): Routine<string | undefined>;
   /** Lets the worker of this actor run until it has finished. */
@@ -259,7 +261,8 @@ export class TrialSender {
     });
     const played = { objects, action, line, first, responses: Object.fromEntries(responses) };
     if (!action.isReadAtOnce) return played;
-    // The read must precede the paused work, and the shared numbers, which wait for all work.
+    // The read must precede the shared numbers, which wait for all work, and if possible the paused work.
+    if (staging?.mayHoldReads) yield* staging.end();
     return { ...played, line: { ...line, readsAtOnce: yield* this.#snapshotOf(played) } };
   }
 
