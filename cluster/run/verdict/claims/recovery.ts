@@ -1,4 +1,4 @@
-import { Stalls } from "porcupine-ts/internal";
+import { countWhile, Stalls } from "porcupine-ts/internal";
 import { faultLines } from "../../../../nemesis/verdict/fault-records.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
@@ -181,10 +181,13 @@ function withinLimit(served: number, outages: readonly LongestOutage[], run: Cla
 function unmeasured({ workload, timeline, isRealCluster, liveness }: ClaimRun): Gap[] {
   const { quorumLosses, served, endNs } = timeline;
   const withinNs = checkOption(workload, "recovery", "withinMs") * 1e6;
+  const okTimes = served
+    .flatMap(({ type, time }) => (type === "ok" ? time : []))
+    .sort((a, b) => a - b);
   const returns = quorumLosses.map(({ to }, at) => {
     const next = quorumLosses[at + 1]?.from ?? endNs;
-    const isMeasured = served.some(({ type, time }) => type === "ok" && time >= to && time <= next);
-    return { to, lengthNs: next - to, isMeasured };
+    const firstOk = okTimes[countWhile(okTimes.length, (place) => (okTimes[place] ?? to) < to)];
+    return { to, lengthNs: next - to, isMeasured: firstOk !== undefined && firstOk <= next };
   });
   const needsOne = isRealCluster && liveness && !returns.some(({ isMeasured }) => isMeasured);
   return returns

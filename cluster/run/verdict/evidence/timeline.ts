@@ -65,14 +65,21 @@ export class Timeline {
     const ends = this.windows.flatMap(({ from, to }) => [from, to]);
     // A permanent effect remains after the last window has ended.
     const times = [...new Set([...ends, this.endNs])].sort((a, b) => a - b);
+    const beginning = Map.groupBy(this.windows.entries(), ([, { from }]) => from);
     const losses: Span[] = [];
+    let inForce: FaultWindow[] = [];
+    let latest = -1;
     for (const [at, to] of times.slice(1).entries()) {
       const from = times[at] ?? to;
-      const begun = this.windows.filter((window) => window.from <= from);
-      const effects = begun
+      for (const [place, window] of beginning.get(from) ?? []) {
+        inForce.push(window);
+        latest = Math.max(latest, place);
+      }
+      inForce = inForce.filter((window) => window.to >= to || lastingOf(window.record.effect));
+      const effects = inForce
         .map(({ record: { effect }, to: healed }) => (healed >= to ? effect : lastingOf(effect)))
         .filter((effect) => effect !== null);
-      const { groups = this.#topology.groups } = begun.at(-1)?.record ?? {};
+      const { groups = this.#topology.groups } = this.windows[latest]?.record ?? {};
       if (hasQuorums({ groups }, effects)) continue;
       const earlier = losses.at(-1)?.to === from ? losses.pop() : undefined;
       losses.push({ from: earlier?.from ?? from, to });
