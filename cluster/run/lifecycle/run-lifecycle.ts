@@ -22,13 +22,22 @@ import { explainRun } from "../verdict/explain/explain-run.ts";
 import { resultOf } from "./saved/result-of.ts";
 import { evidenceOf } from "./saved/saved-evidence.ts";
 import { withSavedLogs } from "./saved/saved-logs.ts";
-import { keepMessages, writeAll, writeInputs } from "./saved/write-run.ts";
+import { keepMessages, saveReport, saveResult, writeInputs } from "./saved/write-run.ts";
 import { scheduleWithCopies, withCustomFaults } from "./stages/custom-faults.ts";
 import { namingOverload } from "./watch/watch-host.ts";
 import { withCluster } from "./with-cluster.ts";
 
 /** Executes one run. Throws a `ClusterError` if the environment failed before there was anything to check. */
-export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
+export async function runLifecycle(request: RunRequest): Promise<RunResult> {
+  const { result, unsaved } = await recordAndCheck(request);
+  const unwritten = unsaved.length > 0 ? unsaved : await saveReport(request.runDir, result);
+  return { ...result, environment: [...result.environment, ...unwritten] };
+}
+
+/** Returns nothing that refers to the history, so that the report, which reads it from disk, can use its memory. */
+async function recordAndCheck(
+  planned: RunRequest,
+): Promise<{ result: RunResult; unsaved: string[] }> {
   const request = withCustomFaults(planned);
   const { runDir, onProgress } = request;
   const startedAt = new Date();
@@ -75,13 +84,8 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   });
   await keepMessages(runDir, result, driverResult.loadNs);
   onProgress("writing the report");
-  const unwritten = await writeAll(
-    runDir,
-    scheduleWithCopies(load.schedule, copies),
-    result,
-    evaluation.run,
-  );
-  return { ...result, environment: [...result.environment, ...unwritten] };
+  const schedule = scheduleWithCopies(load.schedule, copies);
+  return { result, unsaved: await saveResult(runDir, schedule, result, evaluation.run) };
 }
 
 /** Releases a cluster that is waiting for the verdict, even if the checks throw. */

@@ -77,6 +77,7 @@ export type Simulated = {
   readonly lives: Lives;
   readonly logs: NodeObserver["logs"];
   readonly turns: NodeObserver["turns"];
+  /** Empty in a run with `output`: only a sweep reports event coverage, and an hour's bursts take 40 MB. */
   readonly bursts: readonly Burst[];
   readonly hosted?: HostedRun;
 };
@@ -149,7 +150,7 @@ function simulateIn(create: typeof createWorld, simulation: Simulation): Simulat
     onLog: observer.onLog,
   });
   observer.begin(world);
-  const bursts = followEvents(world);
+  const bursts = simulation.output === undefined ? followEvents(world) : [];
   if (faultKinds(workload.nemesis).some((kind) => knownFaults.get(kind)?.needs === "repeat-frames"))
     world.control.keepFrames?.();
   const ops: Op[] = [];

@@ -49,20 +49,31 @@ export async function keepMessages(
   await rm(join(runDir, "messages"), { recursive: true, force: true }).catch(() => undefined);
 }
 
-/** Returns write errors instead of throwing them, so that they cannot hide a verdict. */
-export async function writeAll(
+/** Writes the files that the report reads, and returns the write errors. */
+export function saveResult(
   runDir: string,
   schedule: string,
   result: RunResult,
   run: ClaimRun,
 ): Promise<string[]> {
-  try {
+  return writeErrors(runDir, async () => {
     await writeFile(join(runDir, "schedule.yaml"), schedule);
     await recordRate(join(runDir, "workload.yaml"), result.fittedRate?.perSecond);
     await writeResult(runDir, result);
     await saveEpisodes(runDir, run);
     await finishMasking(runDir);
-    await writeReport(runDir, result);
+  });
+}
+
+/** Writes the page and the exports, and returns the write errors. */
+export function saveReport(runDir: string, result: RunResult): Promise<string[]> {
+  return writeErrors(runDir, () => writeReport(runDir, result));
+}
+
+/** Returns write errors instead of throwing them, so that they cannot hide a verdict. */
+async function writeErrors(runDir: string, write: () => Promise<unknown>): Promise<string[]> {
+  try {
+    await write();
     return [];
   } catch (error) {
     const advice = awaitsMasking(runDir) ? unmaskedAdvice(runDir) : "The history was saved.";
