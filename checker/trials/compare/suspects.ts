@@ -108,7 +108,10 @@ function missingFor(
   return [...controls].flatMap(([one, { length }]) => (length < agreeingMin ? [one] : []));
 }
 
-/** Before the job, a count has the value of the last request alone. That proves nothing if the first request passes through it. */
+/**
+ * Before the job, a count has the value of the last request alone, or the shares of both requests. That proves nothing if the first
+ * request passes through it.
+ */
 function earlyTest(
   place: Difference,
   [first = "", last = ""]: Order,
@@ -117,10 +120,17 @@ function earlyTest(
   const ofFirst = all.flatMap(({ atOnce, ...one }) =>
     atOnce && orderOf(one) === first ? textAt({ state: atOnce }, place) : [],
   );
-  const ofLast = plainOf(last, all)
-    .map((one) => textAt(one, place))
-    .filter((text) => ofFirst[0] && ![...ofFirst, textOf(place.observed)].includes(text));
-  return (one) => [textOf(place.expected), ...ofLast].includes(textAt(one, place));
+  const [ofLast, atStart] = [last, ""].map((order) =>
+    plainOf(order, all)
+      .map((one) => textAt(one, place))
+      .at(0),
+  );
+  // A count that is absent has an empty text, and so counts as 0.
+  const share = Number(ofLast) - Number(atStart);
+  const beforeJob = ofFirst
+    .flatMap((text) => [ofLast, String(Number(text) + share)])
+    .filter((text) => ![...ofFirst, textOf(place.observed)].some((one) => one === text));
+  return (one) => [textOf(place.expected), ...beforeJob].includes(textAt(one, place));
 }
 
 /** Whether an object or an item of the setup is there, although the other order has deleted it. */

@@ -2,7 +2,14 @@ import type { TrialLine } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
 import { sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Row } from "./testing/database.ts";
-import { exploreFeature, type Feature, ok, type Request, type Route } from "./testing/framework.ts";
+import {
+  exploreFeature,
+  type Feature,
+  ok,
+  type Request,
+  type Route,
+  show,
+} from "./testing/framework.ts";
 import {
   createsLate,
   freezes,
@@ -24,6 +31,18 @@ const drained = {
   hasCache: false,
   work: "background with drained",
 } as const;
+
+const add = ({ count }: Row) => ({ count: count + 1 });
+
+/** Both requests add to the count, `render` before it reads the row for its job. */
+function counting(job: Job): Feature {
+  const feature = renders(job, ["render"]);
+  function* render(request: Request) {
+    yield* request.sql.update("things", { id: request.id }, add);
+    return yield* (feature.routes["render"] as Route)(request);
+  }
+  return withSet({ ...feature, routes: { render } }, add);
+}
 
 function outcomeOf(t: Test, feature: Feature, pair: string) {
   const { verdict, trials } = run(t, feature, pair);
@@ -52,15 +71,6 @@ for (const steps of [
 
 t.test("a late write must not undo a status or a count", async (t) => {
   const approve = () => ({ state: "approved" });
-  const add = ({ count }: Row) => ({ count: count + 1 });
-  const counting = (job: Job): Feature => {
-    const feature = renders(job, ["render"]);
-    function* render(request: Request) {
-      yield* request.sql.update("things", { id: request.id }, add);
-      return yield* (feature.routes["render"] as Route)(request);
-    }
-    return withSet({ ...feature, routes: { render } }, add);
-  };
   const cases = {
     "body.state": (job: Job) => withSet(renders(job, ["render"]), approve),
     "body.count": counting,
@@ -75,15 +85,23 @@ t.test("a late write must not undo a status or a count", async (t) => {
 });
 
 t.test("a job must not compute a count from a stale read", async (t) => {
-  const adds = withSet(
-    renders(({ count }) => ({ count: count + 10 }), ["render"]),
-    ({ count }) => ({ count: count + 1 }),
-  );
+  const addsTen: Job = ({ count }) => ({ count: count + 10 });
+  const adds = () => withSet(renders(addsTen, ["render"]), add);
+  function* omitsZero(request: Request) {
+    const reply = yield* show(request);
+    if (Object(reply).body?.count === 0) delete Object(reply).body.count;
+    return reply;
+  }
+  const omitting = adds();
+  const features = {
+    "the last request adds": adds(),
+    "both requests add": counting(addsTen),
+    "a count of 0 is absent": { ...omitting, routes: { ...omitting.routes, show: omitsZero } },
+  };
+  const results = [{ name: "body.count", scenarios: ["set ran after the response to render"] }];
 
-  t.match(run(t, adds, "render+set"), {
-    verdict: "invalid",
-    results: [{ name: "body.count", scenarios: ["set ran after the response to render"] }],
-  });
+  for (const [name, feature] of Object.entries(features))
+    t.match(run(t, feature, "render+set"), { verdict: "invalid", results }, name);
 });
 
 t.test("two requests may compete for a status, and cost no wait", async (t) => {
