@@ -91,13 +91,28 @@ t.test("a setup that was given up does not keep the job paused", async (t) => {
   );
 });
 
-t.test("a late write shows even if the setup's work must be paused", async (t) => {
-  const resets: Job = ({ state }) => ({ state });
+for (const runsInRequest of [false, true]) {
+  const where = runsInRequest ? "the gate also stops reads" : "a worker runs it";
 
-  t.has(run(t, overtaken(resets), "set+render"), { verdict: "invalid" });
-  t.has(run(t, overtaken(ownField), "set+render"), { verdict: "valid" });
-});
+  t.test(`a late write shows even if the setup's work is paused, and ${where}`, async (t) => {
+    const verdictOf = (job: Job) => run(t, overtaken(job, runsInRequest), "set+render").verdict;
+    const resets: Job = ({ state }) => ({ state, names: ["done"] });
 
-t.test("a read at once does not wait at the gate of a paused job", async (t) => {
-  t.has(run(t, overtaken(ownField, true), "set+render"), { verdict: "valid" });
-});
+    t.equal(verdictOf(resets), "invalid");
+    t.equal(verdictOf(ownField), "valid");
+  });
+
+  t.test(`paused work that restores a value is undecided if ${where}`, async (t) => {
+    const resultOf = (job: Job) =>
+      run(t, { ...overtaken(ownField, runsInRequest, job), steps: { set: hasText } }, "set+set");
+
+    t.match(
+      resultOf(({ text }) => ({ text })),
+      {
+        verdict: "unknown",
+        summary: "lacks a change of set, which the background work of its setup may have undone",
+      },
+    );
+    t.equal(resultOf(ownField).verdict, "valid");
+  });
+}

@@ -45,8 +45,11 @@ export function awaitingWork(
   }
 
   return function* (send, marks, resume) {
-    if (namesWrite || first === undefined) yield* workOf("the setup");
-    if (first === undefined) return { sent: [yield* send(last)] };
+    if (first === undefined) {
+      yield* workOf("the setup", resume);
+      return { sent: [yield* send(last)] };
+    }
+    if (namesWrite) yield* workOf("the setup");
     const sent = yield* send(first);
     // The gate that pauses the setup's work may also pause that of the first request.
     const later = yield* workOf(pair.operations[first], resume);

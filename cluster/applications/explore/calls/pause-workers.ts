@@ -1,10 +1,11 @@
 // A worker becomes an actor by waiting at a gate. To send that actor, a trial lets one call through, and waits for the work to end.
 // An actor is one of the two sides of a race. A gate makes the proxy hold each call with which the worker starts a job.
 import type { PlannedPair } from "porcupine-ts/internal";
-import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
+import { inParallel, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../../interfaces/named-calls.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
+import type { Snapshot } from "../trials/responses.ts";
 import type { Staging } from "../trials/send-trials.ts";
 import { type CallWatch, keyOf } from "./call-watch.ts";
 import { waitsMs } from "./waits.ts";
@@ -54,10 +55,6 @@ export class Pause implements Staging {
     this.#clock = clock;
   }
 
-  get mayHoldReads(): boolean {
-    return this.#paused?.mayHoldReads === true;
-  }
-
   *before(step?: string): Routine<string | undefined> {
     const { scenario, roles = [] } = this.#pair;
     const paused = this.#paused;
@@ -83,6 +80,28 @@ export class Pause implements Staging {
     // A request that is held may not have started its work yet.
     const { spanMs, gapMs } = this.#paused as Work;
     if (yield* this.#untilPaused(1, spanMs + gapMs)) yield* this.#release(this.#workers[slot]);
+  }
+
+  /** Each call that reaches the gate during the snapshot may be one of its reads, and so goes on. */
+  *read(snapshot: Routine<Snapshot>): Routine<Snapshot> {
+    const [watch, paused] = [this.#watch, this.#paused];
+    if (!paused?.mayHoldReads) return yield* snapshot;
+    yield* watch.refresh();
+    const workerCount = watch.paused.length;
+    let reads: Snapshot | undefined;
+    function* take(): Routine {
+      reads = yield* snapshot;
+    }
+    function* letThrough(gate: Aim): Routine {
+      while (reads === undefined) {
+        for (const { node, connection } of watch.paused.splice(workerCount))
+          yield* watch.setAim({ ...gate, node, connection }, false);
+        yield* sleep(stepMs);
+        yield* watch.refresh();
+      }
+    }
+    yield* inParallel([take(), letThrough(paused.gate)]);
+    return reads as Snapshot;
   }
 
   /** The workers that still wait go on one by one, so that they do not race in a control. */

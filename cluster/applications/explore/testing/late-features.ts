@@ -127,31 +127,39 @@ export function createsLate(job: Job, readsMs = 0): Feature {
   };
 }
 
-/** `set` is rejected once the job of `create` has run, which is too soon for it unless that job is paused. */
-export function overtaken(job: Job, runsInRequest = false): Feature {
+/**
+ * `set` is rejected once the job of `create` has run, which is too soon for it unless that job is paused. The jobs run one at a
+ * time. With `runsInRequest`, each begins with the read that `show` makes too.
+ */
+export function overtaken(job: Job, runsInRequest = false, ofCreate: Job = () => ({})): Feature {
   const due: [Row, Job, Connection][] = [];
+  let isBusy = false;
   function* create({ sql, text }: Request) {
     const [row] = yield* sql.insert("things", { text });
-    due.push([row as Row, () => ({ count: 1 }), sql]);
+    due.push([row as Row, (read) => ({ ...ofCreate(read, text), count: 1 }), sql]);
     return { body: row?.id };
   }
   function* render({ sql, id }: Request) {
     due.push([(yield* sql.lock("things", { id }))[0] as Row, job, sql]);
     return ok;
   }
-  function* set({ sql, id }: Request) {
+  function* set({ sql, id, text }: Request) {
     yield* sleep(400);
-    const change = () => ({ state: "approved" });
+    const change = () => ({ state: "approved", ...(text && { text }) });
     return (yield* sql.update("things", { id, count: 0 }, change))[0] ? ok : 409;
   }
   return {
     steps: { set: {}, render: {} },
     routes: { create, render, set },
     *poll(sql) {
-      for (const [row, work, own] of due.splice(0)) {
+      if (isBusy) return;
+      isBusy = true;
+      for (let next = due.shift(); next; next = due.shift()) {
+        const [row, work, own] = next;
         if (runsInRequest) yield* own.select("things", { id: row.id });
         yield* (runsInRequest ? own : sql).update("things", { id: row.id }, () => work(row, ""));
       }
+      isBusy = false;
     },
   };
 }

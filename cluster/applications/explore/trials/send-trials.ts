@@ -41,12 +41,12 @@ export type Conducted = Pick<
 
 /** Controls the background work around one trial. */
 export type Staging = {
-  /** Whether a snapshot must wait for `end`. */
-  readonly mayHoldReads?: boolean;
   /** Runs before each step of the setup, and before the actors. Returns a clause if the trial cannot go on. */
   before(step?: string): Routine<string | undefined>;
   /** Lets the worker of this actor run until it has finished. */
   work(slot: number): Routine;
+  /** Takes a snapshot, while the paused work stays paused. */
+  read(snapshot: Routine<Snapshot>): Routine<Snapshot>;
   end(): Routine;
 };
 
@@ -261,9 +261,10 @@ export class TrialSender {
     });
     const played = { objects, action, line, first, responses: Object.fromEntries(responses) };
     if (!action.isReadAtOnce) return played;
-    // The read must precede the shared numbers, which wait for all work, and if possible the paused work.
-    if (staging?.mayHoldReads) yield* staging.end();
-    return { ...played, line: { ...line, readsAtOnce: yield* this.#snapshotOf(played) } };
+    // The read must precede the shared numbers, which wait for all work, and the paused work.
+    const snapshot = this.#snapshotOf(played);
+    const readsAtOnce = yield* staging?.read(snapshot) ?? snapshot;
+    return { ...played, line: { ...line, readsAtOnce } };
   }
 
   /** The calls of a sign-up must not count as those of the first operation. */
@@ -298,6 +299,11 @@ export class TrialSender {
 /** These scenarios look for state in the memory of a process, such as a cache. */
 export function usesOneReplica({ scenario }: PlannedPair): boolean {
   return scenario === "apart" || scenario === "read";
+}
+
+/** A control shows that the application works. But a request that has waited for the work of its setup may rightly be too late. */
+export function mustSucceed({ isControl, isAfterWork, order }: Action): boolean {
+  return isControl && !(isAfterWork && order.length === 1);
 }
 
 export function plainly({ order, offsetMs }: Schedule): Conduct {

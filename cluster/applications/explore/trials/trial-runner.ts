@@ -22,6 +22,7 @@ import type { Snapshot } from "./responses.ts";
 import {
   type Action,
   type Conduct,
+  mustSucceed,
   type SentTrial,
   TrialSender,
   type Workers,
@@ -201,7 +202,7 @@ export class TrialRunner {
         action,
         conduct,
       );
-      const problem = "cause" in sent ? sent : action.isControl && sent.first?.problem;
+      const problem = "cause" in sent ? sent : mustSucceed(action) && sent.first?.problem;
       if (!problem) return sent as SentTrial;
       // The first controls may have been lucky, as when a cancellation came before the job.
       const isLearning = pair.kind === "sweep" && !this.seen.sweeps.has(pair.name);
@@ -219,7 +220,7 @@ export class TrialRunner {
     const sending = this.sender.send(pair, scenario, action, conduct, staging);
     const sent = yield* this.#numbers.around(pair, sending);
     const isRefused = this.sender.calls.wasRefused;
-    const isLate = isRefused && action.isControl && !("cause" in sent) && sent.first?.problem;
+    const isLate = isRefused && mustSucceed(action) && !("cause" in sent) && sent.first?.problem;
     const isOvertaken = isLate && this.workers && (yield* this.workers.noteRefusal(pair, scenario));
     return { sent, isExpected: Boolean(isOvertaken || (isRefused && pair.scenario)) };
   }

@@ -12,6 +12,7 @@ export function* watchWork(pair: PlannedPair, scenario: Scenario, runner: TrialR
   const waiting: Staging = {
     before: (step) => staging.before(step),
     work: (slot) => staging.work(slot),
+    read: (snapshot) => snapshot,
     *end() {},
   };
   const action = { order: pair.scenario === "early" ? "0" : "", isControl: true };
