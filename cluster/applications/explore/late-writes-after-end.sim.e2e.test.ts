@@ -1,6 +1,7 @@
 // `end` rules out `render`, so only one of their orders has a job.
 import t from "tap";
-import { hasText, type Request, show } from "./testing/framework.ts";
+import { sleep } from "../../../nemesis/actor/interpreter.ts";
+import { type Feature, hasText, type Request, show } from "./testing/framework.ts";
 import {
   type Job,
   overtaken,
@@ -13,6 +14,7 @@ import {
 import { run } from "./testing/run-feature.ts";
 
 const closes: Job = (_, text) => ({ state: "closed", text });
+const resets: Job = ({ state }) => ({ state, names: ["done"] });
 
 function explore(job: Job, ...end: [change: Job, step?: object, status?: number]) {
   const result = run(t, withEnd(renders(job, ["render"]), ...end), "render+end");
@@ -96,7 +98,6 @@ for (const runsInRequest of [false, true]) {
 
   t.test(`a late write shows even if the setup's work is paused, and ${where}`, async (t) => {
     const verdictOf = (job: Job) => run(t, overtaken(job, runsInRequest), "set+render").verdict;
-    const resets: Job = ({ state }) => ({ state, names: ["done"] });
 
     t.equal(verdictOf(resets), "invalid");
     t.equal(verdictOf(ownField), "valid");
@@ -116,3 +117,26 @@ for (const runsInRequest of [false, true]) {
     t.equal(resultOf(ownField).verdict, "valid");
   });
 }
+
+t.test("a read that waits for the paused work ends the pause", async (t) => {
+  const { poll, routes, steps = {} } = overtaken(resets, true);
+  let running = 0;
+  const sharing: Feature = {
+    steps,
+    routes: {
+      ...routes,
+      *show(request) {
+        const reply = yield* show(request);
+        for (let waitedMs = 0; running > 0 && waitedMs < 10_000; waitedMs++) yield* sleep(1);
+        return running > 0 ? 503 : reply;
+      },
+    },
+    *poll(sql) {
+      running += 1;
+      yield* poll?.(sql) ?? [];
+      running -= 1;
+    },
+  };
+
+  t.equal(run(t, sharing, "set+render").verdict, "invalid");
+});

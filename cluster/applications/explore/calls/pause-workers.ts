@@ -27,6 +27,8 @@ type Paused = Work & { readonly step: string };
 
 const startMs = 500;
 const stepMs = 4;
+/** A read that takes longer may be waiting for the paused work, as on a shared connection. */
+const readMaxMs = 1000;
 /** Longer than two holds, and below the timeout of a request that waits for the worker. */
 const workMaxMs = 9000;
 
@@ -82,7 +84,6 @@ export class Pause implements Staging {
     if (yield* this.#untilPaused(1, spanMs + gapMs)) yield* this.#release(this.#workers[slot]);
   }
 
-  /** Each call that reaches the gate during the snapshot may be one of its reads, and so goes on. */
   *read(snapshot: Routine<Snapshot>): Routine<Snapshot> {
     const [watch, paused] = [this.#watch, this.#paused];
     if (!paused?.mayHoldReads) return yield* snapshot;
@@ -92,15 +93,7 @@ export class Pause implements Staging {
     function* take(): Routine {
       reads = yield* snapshot;
     }
-    function* letThrough(gate: Aim): Routine {
-      while (reads === undefined) {
-        for (const { node, connection } of watch.paused.splice(workerCount))
-          yield* watch.setAim({ ...gate, node, connection }, false);
-        yield* sleep(stepMs);
-        yield* watch.refresh();
-      }
-    }
-    yield* inParallel([take(), letThrough(paused.gate)]);
+    yield* inParallel([take(), this.#letThrough(paused.gate, workerCount, () => !reads)]);
     return reads as Snapshot;
   }
 
@@ -113,6 +106,18 @@ export class Pause implements Staging {
     yield* this.#watch.setAim(this.#paused.gate, false);
     yield* this.#watch.refresh();
     this.#watch.paused.length = 0;
+  }
+
+  /** Each call that reaches the gate after the workers may be a read of the snapshot, and so goes on. */
+  *#letThrough(gate: Aim, workerCount: number, isReading: () => boolean): Routine {
+    const watch = this.#watch;
+    for (const deadline = new Deadline(this.#clock, readMaxMs); isReading();) {
+      for (const { node, connection } of watch.paused.splice(workerCount))
+        yield* watch.setAim({ ...gate, node, connection }, false);
+      if (deadline.isDue()) return yield* this.end();
+      yield* sleep(stepMs);
+      yield* watch.refresh();
+    }
   }
 
   *#untilPaused(count: number, waitMs: number): Routine<boolean> {

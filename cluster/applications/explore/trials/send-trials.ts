@@ -45,7 +45,7 @@ export type Staging = {
   before(step?: string): Routine<string | undefined>;
   /** Lets the worker of this actor run until it has finished. */
   work(slot: number): Routine;
-  /** Takes a snapshot, while the paused work stays paused. */
+  /** Takes a snapshot, before the paused work if the reads allow that. */
   read(snapshot: Routine<Snapshot>): Routine<Snapshot>;
   end(): Routine;
 };
