@@ -17,8 +17,8 @@ export type Suspect = {
   readonly control: ObservedTrial;
   readonly value: Shown;
   readonly missing: readonly Schedule[];
-  /** Whether a read before the job shows the change of the last request. A count then still lacks the job's share. */
-  readonly wasStored: Shown["isIn"];
+  /** Whether a read before the job may show the change of the last request. Only the value itself proves that. */
+  readonly mayBeStored: Shown["isIn"];
   /** The job may have removed the value on purpose, and no other order can show that. */
   readonly mayBeIntended?: boolean;
 };
@@ -37,7 +37,7 @@ export function uniqueSuspects(order: Order, all: readonly ObservedTrial[]): Sus
     reversed
       .flatMap((other) => missingFrom(control, other))
       .filter((value) => !alone[0] || alone.some(value.isIn))
-      .map((value) => ({ control, value, missing, wasStored: value.isIn })),
+      .map((value) => ({ control, value, missing, mayBeStored: value.isIn })),
   );
 }
 
@@ -73,7 +73,7 @@ export function otherSuspects(
           control,
           value,
           missing: missing.map((one) => ({ order: one })),
-          wasStored: earlyTest(place, order, all),
+          mayBeStored: earlyTest(place, order, all),
           // A job may act on a flag and then clear it, but it must not bring back what was deleted.
           mayBeIntended: !succeeded(reversed) && !isRestored(place, all),
         };
@@ -109,8 +109,8 @@ function missingFor(
 }
 
 /**
- * Before the job, a count has the value of the last request alone, or the shares of both requests. That proves nothing if the first
- * request passes through it.
+ * Before the job, a count has the value of the last request alone, or the shares of both requests. That means nothing if the first
+ * request has it too.
  */
 function earlyTest(
   place: Difference,

@@ -80,7 +80,7 @@ export function sortControls(
 
 /**
  * A flag or a count is often rightly absent, as when a request does the work of a debounced job. So it stays suspect, and costs a
- * wait, only if a probe shows it.
+ * wait, only if a probe may show it, or if no probe could read it.
  */
 function onceStored(
   suspects: readonly Suspect[],
@@ -89,8 +89,9 @@ function onceStored(
 ): Suspect[] {
   const early = probesIn(order, all).map(atOnce);
   return suspects.flatMap((one) => {
-    if (one.missing[0] || early.some(one.wasStored)) return one;
-    return early.length < probesMax ? { ...one, missing: [{ order, isReadAtOnce: true }] } : [];
+    if (one.missing[0] || early.some(one.mayBeStored)) return one;
+    if (early.length < probesMax) return { ...one, missing: [{ order, isReadAtOnce: true }] };
+    return early.some(({ state }) => state.has(one.value.read)) ? [] : one;
   });
 }
 
@@ -134,8 +135,8 @@ function afterWork(
   );
   const probes = probesIn(order, all);
   const lost = kept.filter(
-    ({ value, wasStored }) =>
-      !needsProbe || probes.some((one) => wasStored(atOnce(one)) && lacks(one, value)),
+    ({ value }) =>
+      !needsProbe || probes.some((one) => value.isIn(atOnce(one)) && lacks(one, value)),
   );
   if (lost[0] && lost.every((one) => one.mayBeIntended)) return pending(lost, "reversal", []);
   if (lost[0]) {

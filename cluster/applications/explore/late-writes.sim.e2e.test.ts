@@ -32,6 +32,11 @@ const drained = {
   work: "background with drained",
 } as const;
 
+const neverShown = {
+  verdict: "unknown",
+  summary: "no read shows whether the value was ever stored",
+};
+
 const add = ({ count }: Row) => ({ count: count + 1 });
 
 /** Both requests add to the count, `render` before it reads the row for its job. */
@@ -84,7 +89,7 @@ t.test("a late write must not undo a status or a count", async (t) => {
   }
 });
 
-t.test("a job must not compute a count from a stale read", async (t) => {
+t.test("a count that a job computes from a stale read does not pass", async (t) => {
   const addsTen: Job = ({ count }) => ({ count: count + 10 });
   const adds = () => withSet(renders(addsTen, ["render"]), add);
   function* omitsZero(request: Request) {
@@ -98,10 +103,50 @@ t.test("a job must not compute a count from a stale read", async (t) => {
     "both requests add": counting(addsTen),
     "a count of 0 is absent": { ...omitting, routes: { ...omitting.routes, show: omitsZero } },
   };
-  const results = [{ name: "body.count", scenarios: ["set ran after the response to render"] }];
 
   for (const [name, feature] of Object.entries(features))
-    t.match(run(t, feature, "render+set"), { verdict: "invalid", results }, name);
+    t.match(run(t, feature, "render+set"), neverShown, name);
+});
+
+t.test("a job's own step is not taken for the share of a skipped request", async (t) => {
+  const due: number[] = [];
+  const stepping: Feature = {
+    steps: { render: {} },
+    routes: {
+      *render({ sql, id }) {
+        due.push(id);
+        return (yield* sql.update("things", { id }, () => ({ state: "busy" }))) && ok;
+      },
+    },
+    *poll(sql) {
+      for (const id of due.splice(0)) {
+        yield* sleep(50);
+        yield* sql.update("things", { id }, add);
+        yield* sleep(500);
+        yield* sql.update("things", { id }, (row) => ({ ...add(row), state: "" }));
+      }
+    },
+  };
+  const skips = withSet(stepping, (row) => (row.state ? {} : add(row)), 400);
+
+  t.not(run(t, skips, "render+set").verdict, "invalid");
+});
+
+t.test("early reads that fail do not clear a late write", async (t) => {
+  const feature = withSet(renders(wholeRow, ["render"]), () => ({ state: "approved" }));
+  const rendered = new Set<number>();
+  function* tooLong(request: Request) {
+    const [row] = yield* request.sql.select("things", { id: request.id });
+    const isEarly = row?.state && !row.names[0] && rendered.has(request.id);
+    return isEarly ? { body: { pending: "x".repeat(200_000) } } : yield* show(request);
+  }
+  function* render(request: Request) {
+    rendered.add(request.id);
+    return yield* (feature.routes["render"] as Route)(request);
+  }
+  const routes = { ...feature.routes, render, show: tooLong };
+
+  t.match(run(t, { ...feature, routes }, "render+set"), neverShown);
 });
 
 t.test("two requests may compete for a status, and cost no wait", async (t) => {
