@@ -78,6 +78,8 @@ export type Schedule = {
   readonly isAfterWork?: true;
   /** An extra snapshot follows right after the last response. */
   readonly isReadAtOnce?: true;
+  /** With `isReadAtOnce` and one actor: that read first waits as long as the other actor would take. */
+  readonly isReadLater?: true;
   /** All actors use the same replica. Otherwise each has its own, if there are enough. */
   readonly isOnOneReplica?: boolean;
   readonly hold?: Hold;

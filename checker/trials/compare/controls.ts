@@ -23,7 +23,7 @@ import { aspectsOf, isUnstable } from "./variation.ts";
 export type ObservedTrial = Trial & {
   readonly state: State;
   readonly retried: State;
-  /** The state of `readsAtOnce`. */
+  /** The state of those `readsAtOnce` that did not fail. */
   readonly atOnce?: State;
   readonly mayBeImpossible: boolean;
 };

@@ -17,7 +17,9 @@ export type Suspect = {
   readonly control: ObservedTrial;
   readonly value: Shown;
   readonly missing: readonly Schedule[];
-  /** Whether a read before the job may show the change of the last request. Only the value itself proves that. */
+  /** Only the last request can have stored the value. */
+  readonly isUnique?: true;
+  /** Whether a read before the job may show the change of the last request. */
   readonly mayBeStored: Shown["isIn"];
   /** The job may have removed the value on purpose, and no other order can show that. */
   readonly mayBeIntended?: boolean;
@@ -37,7 +39,9 @@ export function uniqueSuspects(order: Order, all: readonly ObservedTrial[]): Sus
     reversed
       .flatMap((other) => missingFrom(control, other))
       .filter((value) => !alone[0] || alone.some(value.isIn))
-      .map((value) => ({ control, value, missing, mayBeStored: value.isIn })),
+      .map(
+        (value) => ({ control, value, missing, isUnique: true, mayBeStored: value.isIn }) as const,
+      ),
   );
 }
 

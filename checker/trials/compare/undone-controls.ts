@@ -134,10 +134,19 @@ function afterWork(
     waiting.some((one) => !succeeded(one) || value.isIn(one)),
   );
   const probes = probesIn(order, all);
-  const lost = kept.filter(
+  const vanished = kept.filter(
     ({ value }) =>
       !needsProbe || probes.some((one) => value.isIn(atOnce(one)) && lacks(one, value)),
   );
+  // The work itself may set a flag and clear it again, so the first request alone must not show the value at that time.
+  const first = order.slice(0, 1);
+  const ofWork = probesIn(first, all).filter(({ schedule }) => schedule?.isReadLater);
+  const lost = vanished.filter(
+    ({ value, isUnique }) =>
+      isUnique || (ofWork.length >= probesMax && ofWork.every((one) => lacks(atOnce(one), value))),
+  );
+  if (vanished[0] && !lost[0] && ofWork.length < probesMax)
+    return pending(kept, "control", [{ order: first, isReadAtOnce: true, isReadLater: true }]);
   if (lost[0] && lost.every((one) => one.mayBeIntended)) return pending(lost, "reversal", []);
   if (lost[0]) {
     const lateWrite = waiting.find((one) => one.lateWrite)?.lateWrite;
@@ -154,7 +163,7 @@ function afterWork(
 /**
  * The work of the setup can undo a request in all controls alike, so each request that is tried on its own also gets a probe. A
  * value of the setup is suspect if it is there before the request, gone right after it, and back later, unless it also comes back
- * in a control that waits. No order puts the request before its setup, so none can show whether that is intended.
+ * in a control that waits. A probe that could not read it clears nothing. No order puts the request before its setup, so none can show whether that is intended.
  */
 function undoneBySetup(order: Order, all: readonly ObservedTrial[]): Decision {
   const [probes, starts] = [probesIn(order, all), probesIn("", all)];
@@ -164,16 +173,19 @@ function undoneBySetup(order: Order, all: readonly ObservedTrial[]): Decision {
 
   const back = probes.flatMap((control) =>
     setupValuesIn(control)
-      .filter((value) => lacks(atOnce(control), value))
+      .filter((value) => !control.atOnce.has(value.read) || lacks(atOnce(control), value))
       .map((value) => ({ control, value })),
   );
   if (!starts[0]) return pending(back, "control", [{ order: "", isReadAtOnce: true }]);
-  const restored = back.filter(({ value }) => starts.map(atOnce).some(value.isIn));
+  const restored = back.filter(({ value }) =>
+    starts.map(atOnce).some((one) => !one.state.has(value.read) || value.isIn(one)),
+  );
   const { waiting, unwaited } = waitsIn(order, all, restored);
   const lost = restored.filter(({ value }) =>
     waiting.some((one) => !succeeded(one) || lacks(one, value)),
   );
-  return unwaited ?? pending(lost, "order", []);
+  const seen = lost.filter(({ control, value }) => control.atOnce.has(value.read));
+  return unwaited ?? (seen[0] ? pending(seen, "order", []) : pending(lost, "read", []));
 }
 
 function pending(

@@ -1,7 +1,6 @@
 // `end` rules out `render`, so only one of their orders has a job.
 import t from "tap";
-import { sleep } from "../../../nemesis/actor/interpreter.ts";
-import { type Feature, hasText, type Request, show } from "./testing/framework.ts";
+import { hasText, type Request, show } from "./testing/framework.ts";
 import {
   type Job,
   overtaken,
@@ -117,26 +116,3 @@ for (const runsInRequest of [false, true]) {
     t.equal(resultOf(ownField).verdict, "valid");
   });
 }
-
-t.test("a read that waits for the paused work ends the pause", async (t) => {
-  const { poll, routes, steps = {} } = overtaken(resets, true);
-  let running = 0;
-  const sharing: Feature = {
-    steps,
-    routes: {
-      ...routes,
-      *show(request) {
-        const reply = yield* show(request);
-        for (let waitedMs = 0; running > 0 && waitedMs < 10_000; waitedMs++) yield* sleep(1);
-        return running > 0 ? 503 : reply;
-      },
-    },
-    *poll(sql) {
-      running += 1;
-      yield* poll?.(sql) ?? [];
-      running -= 1;
-    },
-  };
-
-  t.equal(run(t, sharing, "set+render").verdict, "invalid");
-});

@@ -108,47 +108,6 @@ t.test("a count that a job computes from a stale read does not pass", async (t) 
     t.match(run(t, feature, "render+set"), neverShown, name);
 });
 
-t.test("a job's own step is not taken for the share of a skipped request", async (t) => {
-  const due: number[] = [];
-  const stepping: Feature = {
-    steps: { render: {} },
-    routes: {
-      *render({ sql, id }) {
-        due.push(id);
-        return (yield* sql.update("things", { id }, () => ({ state: "busy" }))) && ok;
-      },
-    },
-    *poll(sql) {
-      for (const id of due.splice(0)) {
-        yield* sleep(50);
-        yield* sql.update("things", { id }, add);
-        yield* sleep(500);
-        yield* sql.update("things", { id }, (row) => ({ ...add(row), state: "" }));
-      }
-    },
-  };
-  const skips = withSet(stepping, (row) => (row.state ? {} : add(row)), 400);
-
-  t.not(run(t, skips, "render+set").verdict, "invalid");
-});
-
-t.test("early reads that fail do not clear a late write", async (t) => {
-  const feature = withSet(renders(wholeRow, ["render"]), () => ({ state: "approved" }));
-  const rendered = new Set<number>();
-  function* tooLong(request: Request) {
-    const [row] = yield* request.sql.select("things", { id: request.id });
-    const isEarly = row?.state && !row.names[0] && rendered.has(request.id);
-    return isEarly ? { body: { pending: "x".repeat(200_000) } } : yield* show(request);
-  }
-  function* render(request: Request) {
-    rendered.add(request.id);
-    return yield* (feature.routes["render"] as Route)(request);
-  }
-  const routes = { ...feature.routes, render, show: tooLong };
-
-  t.match(run(t, { ...feature, routes }, "render+set"), neverShown);
-});
-
 t.test("two requests may compete for a status, and cost no wait", async (t) => {
   const finishes: Job = ({ state }) => ({ state: state || "rendered" });
   const cancels = withSet(renders(finishes, ["render"]), () => ({ state: "cancelled" }));

@@ -27,8 +27,8 @@ type Paused = Work & { readonly step: string };
 
 const startMs = 500;
 const stepMs = 4;
-/** A read that takes longer may be waiting for the paused work, as on a shared connection. */
-const readMaxMs = 1000;
+/** A snapshot that takes longer may be waiting for the paused work, as on a shared connection. Its reads must not time out. */
+const readMaxMs = 4000;
 /** Longer than two holds, and below the timeout of a request that waits for the worker. */
 const workMaxMs = 9000;
 
@@ -86,38 +86,53 @@ export class Pause implements Staging {
 
   *read(snapshot: Routine<Snapshot>): Routine<Snapshot> {
     const [watch, paused] = [this.#watch, this.#paused];
-    if (!paused?.mayHoldReads) return yield* snapshot;
+    if (paused === undefined) return yield* snapshot;
     yield* watch.refresh();
     const workerCount = watch.paused.length;
     let reads: Snapshot | undefined;
-    function* take(): Routine {
+    function* take(): Routine<boolean> {
       reads = yield* snapshot;
+      return true;
     }
-    yield* inParallel([take(), this.#letThrough(paused.gate, workerCount, () => !reads)]);
-    return reads as Snapshot;
+    const [, isInTime] = yield* inParallel([take(), this.#hold(paused, workerCount, () => !reads)]);
+    // Reads that overlap the work show neither what the request has stored, nor what it has not.
+    return isInTime ? (reads as Snapshot) : {};
   }
 
-  /** The workers that still wait go on one by one, so that they do not race in a control. */
+  /** The workers that still wait continue one by one, so that they do not race in a control. */
   *end(): Routine {
     if (this.#paused === undefined || !this.#hasBegun) return;
     yield* this.#watch.refresh();
     for (let left = Math.min(2, this.#watch.paused.length); left > 0; left--)
       yield* this.#release();
-    yield* this.#watch.setAim(this.#paused.gate, false);
-    yield* this.#watch.refresh();
-    this.#watch.paused.length = 0;
+    yield* this.#open(this.#paused.gate);
   }
 
-  /** Each call that reaches the gate after the workers may be a read of the snapshot, and so goes on. */
-  *#letThrough(gate: Aim, workerCount: number, isReading: () => boolean): Routine {
+  /** Keeps the workers paused during a snapshot. Returns false if that took too long, and they have continued. */
+  *#hold(
+    { gate, mayHoldReads }: Work,
+    workerCount: number,
+    isReading: () => boolean,
+  ): Routine<boolean> {
     const watch = this.#watch;
     for (const deadline = new Deadline(this.#clock, readMaxMs); isReading();) {
-      for (const { node, connection } of watch.paused.splice(workerCount))
+      if (deadline.isDue()) {
+        yield* this.#open(gate);
+        return false;
+      }
+      // Each call that reaches the gate after the workers may be a read of the snapshot.
+      for (const { node, connection } of mayHoldReads ? watch.paused.splice(workerCount) : [])
         yield* watch.setAim({ ...gate, node, connection }, false);
-      if (deadline.isDue()) return yield* this.end();
       yield* sleep(stepMs);
       yield* watch.refresh();
     }
+    return true;
+  }
+
+  *#open(gate: Aim): Routine {
+    yield* this.#watch.setAim(gate, false);
+    yield* this.#watch.refresh();
+    this.#watch.paused.length = 0;
   }
 
   *#untilPaused(count: number, waitMs: number): Routine<boolean> {

@@ -45,7 +45,7 @@ export type Staging = {
   before(step?: string): Routine<string | undefined>;
   /** Lets the worker of this actor run until it has finished. */
   work(slot: number): Routine;
-  /** Takes a snapshot, before the paused work if the reads allow that. */
+  /** Takes a snapshot before the paused work. It is empty if the reads do not allow that. */
   read(snapshot: Routine<Snapshot>): Routine<Snapshot>;
   end(): Routine;
 };
@@ -93,6 +93,8 @@ export class TrialSender {
   readonly #progress: Progress;
   readonly #reads: ReadonlyMap<string, SnapshotRead>;
   readonly #snapshotOf: SnapshotOf;
+  /** By pair and first actor: how long the second call took in the latest control that was read at once. */
+  readonly #secondMs = new Map<string, number>();
 
   constructor(options: SenderOptions, progress: Progress, snapshotOf: SnapshotOf) {
     this.#snapshotOf = snapshotOf;
@@ -261,6 +263,9 @@ export class TrialSender {
     });
     const played = { objects, action, line, first, responses: Object.fromEntries(responses) };
     if (!action.isReadAtOnce) return played;
+    const key = `${pair.name} ${action.order[0]}`;
+    if (sent[1]) this.#secondMs.set(key, sent[1].tookMs);
+    if (action.isReadLater) yield* sleep(this.#secondMs.get(key) ?? 0);
     // The read must precede the shared numbers, which wait for all work, and the paused work.
     const snapshot = this.#snapshotOf(played);
     const readsAtOnce = yield* staging?.read(snapshot) ?? snapshot;
