@@ -251,7 +251,10 @@ export class Exploration {
         ...trial,
         state: this.#stateOf(trial.reads, trial),
         retried: this.#stateOf({ ...trial.followUp?.reads, ...trial.followUp?.effects }, trial),
-        ...(trial.readsAtOnce && { atOnce: this.#stateOf(answered(trial.readsAtOnce), trial) }),
+        ...(trial.readsAtOnce && { atOnce: this.#stateOf(trial.readsAtOnce, trial) }),
+        ...(trial.readsLater && {
+          later: trial.readsLater.map((one) => this.#stateOf(one, trial)),
+        }),
         mayBeImpossible: this.faultOf(trial)?.mayBeImpossible === true,
       }));
   }
@@ -259,13 +262,6 @@ export class Exploration {
   #stateOf(reads: Trial["reads"], { ids }: Trial): State {
     return stateOf({ reads, ids }, this.plan, (id) => this.#highest.get(kindOf(id)) ?? Infinity);
   }
-}
-
-/** Without the reads that failed or met a rate limit, which say nothing about the data. */
-function answered(reads: Trial["reads"]): Trial["reads"] {
-  return Object.fromEntries(
-    Object.entries(reads).filter(([, seen]) => !hasFailed(seen) && seen.status !== 429),
-  );
 }
 
 /** For an object of the trial, an error may only mean that it was deleted. */

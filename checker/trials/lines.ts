@@ -78,7 +78,7 @@ export type Schedule = {
   readonly isAfterWork?: true;
   /** An extra snapshot follows right after the last response. */
   readonly isReadAtOnce?: true;
-  /** With `isReadAtOnce` and one actor: that read first waits as long as the other actor would take. */
+  /** With `isReadAtOnce`: more snapshots follow while the background work runs. */
   readonly isReadLater?: true;
   /** All actors use the same replica. Otherwise each has its own, if there are enough. */
   readonly isOnOneReplica?: boolean;
@@ -154,6 +154,8 @@ export type TrialLine = {
   readonly lateWrite?: string;
   /** With `isReadAtOnce`: that snapshot. */
   readonly readsAtOnce?: Reads;
+  /** With `isReadLater`: those snapshots, without repeats. */
+  readonly readsLater?: readonly Reads[];
 };
 
 /** One call among those of an actor. */

@@ -23,8 +23,10 @@ import { aspectsOf, isUnstable } from "./variation.ts";
 export type ObservedTrial = Trial & {
   readonly state: State;
   readonly retried: State;
-  /** The state of those `readsAtOnce` that did not fail. */
+  /** The state of `readsAtOnce`. */
   readonly atOnce?: State;
+  /** The states of `readsLater`. */
+  readonly later?: readonly State[];
   readonly mayBeImpossible: boolean;
 };
 
@@ -180,7 +182,6 @@ export function excusesSuccess(
   { pair, plan }: Pick<Controlled, "pair" | "plan">,
 ): boolean {
   if (second === undefined) return false;
-  const isGone = ({ status }: { status?: number | undefined }) => status === 404 || status === 410;
   const retried = plan.pairs.flatMap(({ kind, operations }) =>
     kind === "retry" ? operations : [],
   );
@@ -193,6 +194,10 @@ export function excusesSuccess(
     (isRepeat && (isDeletion || (plan.idempotent ?? retried).includes(f))) ||
     (isGone(second) && (isDeletion || Object.values(reads).some((one) => one.isOwn && isGone(one))))
   );
+}
+
+export function isGone({ status }: { status?: number | undefined } = {}): boolean {
+  return status === 404 || status === 410;
 }
 
 /** Whether each call that succeeded in the trial did so in the control too. */

@@ -10,7 +10,7 @@ import {
   writesOf,
 } from "../lines.ts";
 import type { State } from "../normalize/places.ts";
-import { type ObservedTrial, type Order, orderOf } from "./controls.ts";
+import { isGone, isRefused, type ObservedTrial, type Order, orderOf } from "./controls.ts";
 import {
   lacks,
   otherSuspects,
@@ -87,11 +87,12 @@ function onceStored(
   order: Order,
   all: readonly ObservedTrial[],
 ): Suspect[] {
-  const early = probesIn(order, all).map(atOnce);
+  const probes = probesIn(order, all);
+  const early = probes.map(atOnce);
   return suspects.flatMap((one) => {
     if (one.missing[0] || early.some(one.mayBeStored)) return one;
     if (early.length < probesMax) return { ...one, missing: [{ order, isReadAtOnce: true }] };
-    return early.some(({ state }) => state.has(one.value.read)) ? [] : one;
+    return probes.some((probe) => couldRead(probe, one)) ? [] : one;
   });
 }
 
@@ -138,14 +139,17 @@ function afterWork(
     ({ value }) =>
       !needsProbe || probes.some((one) => value.isIn(atOnce(one)) && lacks(one, value)),
   );
-  // The work itself may set a flag and clear it again, so the first request alone must not show the value at that time.
+  // The work itself may set a flag and clear it again, so the first request alone must never show the value.
   const first = order.slice(0, 1);
-  const ofWork = probesIn(first, all).filter(({ schedule }) => schedule?.isReadLater);
-  const lost = vanished.filter(
-    ({ value, isUnique }) =>
-      isUnique || (ofWork.length >= probesMax && ofWork.every((one) => lacks(atOnce(one), value))),
+  const watched = probesIn(first, all).filter(({ later }) => later);
+  const steps = watched.flatMap((one) =>
+    [one.atOnce, ...(one.later ?? [])].map((state) => ({ ...one, state })),
   );
-  if (vanished[0] && !lost[0] && ofWork.length < probesMax)
+  const isWatched = watched.length >= waitingMin;
+  const isOfLast = ({ value, isUnique }: Suspect) =>
+    isUnique || (isWatched && steps.some((one) => lacks(one, value)) && !steps.some(value.isIn));
+  const lost = vanished.filter(isOfLast);
+  if (vanished[0] && !lost[0] && !isWatched)
     return pending(kept, "control", [{ order: first, isReadAtOnce: true, isReadLater: true }]);
   if (lost[0] && lost.every((one) => one.mayBeIntended)) return pending(lost, "reversal", []);
   if (lost[0]) {
@@ -163,7 +167,8 @@ function afterWork(
 /**
  * The work of the setup can undo a request in all controls alike, so each request that is tried on its own also gets a probe. A
  * value of the setup is suspect if it is there before the request, gone right after it, and back later, unless it also comes back
- * in a control that waits. A probe that could not read it clears nothing. No order puts the request before its setup, so none can show whether that is intended.
+ * in a control that waits. A probe that could not read it clears nothing. No order puts the request before its setup, so none can
+ * show whether that is intended.
  */
 function undoneBySetup(order: Order, all: readonly ObservedTrial[]): Decision {
   const [probes, starts] = [probesIn(order, all), probesIn("", all)];
@@ -173,18 +178,20 @@ function undoneBySetup(order: Order, all: readonly ObservedTrial[]): Decision {
 
   const back = probes.flatMap((control) =>
     setupValuesIn(control)
-      .filter((value) => !control.atOnce.has(value.read) || lacks(atOnce(control), value))
-      .map((value) => ({ control, value })),
+      .map((value) => ({ control, value }))
+      .filter((one) => !couldRead(control, one) || lacks(atOnce(control), one.value)),
   );
   if (!starts[0]) return pending(back, "control", [{ order: "", isReadAtOnce: true }]);
-  const restored = back.filter(({ value }) =>
-    starts.map(atOnce).some((one) => !one.state.has(value.read) || value.isIn(one)),
+  const restored = back.filter((one) =>
+    starts.some((start) => !couldRead(start, one) || one.value.isIn(atOnce(start))),
   );
   const { waiting, unwaited } = waitsIn(order, all, restored);
   const lost = restored.filter(({ value }) =>
     waiting.some((one) => !succeeded(one) || lacks(one, value)),
   );
-  const seen = lost.filter(({ control, value }) => control.atOnce.has(value.read));
+  const seen = lost.filter(
+    (one) => couldRead(one.control, one) || isGone(one.control.readsAtOnce?.[one.value.read]),
+  );
   return unwaited ?? (seen[0] ? pending(seen, "order", []) : pending(lost, "read", []));
 }
 
@@ -218,6 +225,12 @@ function probesIn(order: Order, all: readonly ObservedTrial[]): Probe[] {
   return all.filter(
     (one): one is Probe => one.atOnce !== undefined && orderOf(one) === order && succeeded(one),
   );
+}
+
+/** A read that is refused only at first, as by a rate limit or a lock, says nothing about the value. */
+function couldRead(probe: ObservedTrial, { value: { read } }: Pick<Suspect, "value">): boolean {
+  const early = { ...probe, reads: probe.readsAtOnce ?? {} };
+  return probe.atOnce?.has(read) === true && (!isRefused(early, read) || isRefused(probe, read));
 }
 
 function atOnce(probe: Probe): ObservedTrial {

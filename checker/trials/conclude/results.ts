@@ -227,10 +227,11 @@ function suspicionsIn({ pair, unresolved }: PairComparison): Occurrence[] {
         "Look for a job that saves data that it read before the request",
       ],
     }[lack];
+    const ofSetup = lack === "read" ? "may lack a change" : "lacks a change";
     return {
       code: "not-compared",
       name: `not-compared, ${pair.name}`,
-      text: `${readInWords(value.read)} lacks ${control.calls[1] ? "a value" : "a change"} of ${last}, which the background work of ${first} may have undone, but ${reason}`,
+      text: `${readInWords(value.read)} ${control.calls[1] ? "lacks a value" : ofSetup} of ${last}, which the background work of ${first} may have undone, but ${reason}`,
       advice,
       cause: pair.name,
     };

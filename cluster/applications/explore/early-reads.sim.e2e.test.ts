@@ -37,7 +37,7 @@ function sharing(feature: Feature): Feature {
   let running = 0;
   return {
     ...withShow(feature, function* (request) {
-      for (let waitedMs = 0; running > 0 && waitedMs < 10_000; waitedMs += 10) yield* sleep(10);
+      for (let waitedMs = 0; running > 0 && waitedMs < 20_000; waitedMs += 10) yield* sleep(10);
       return running > 0 ? 503 : yield* show(request);
     }),
     *poll(sql) {
@@ -49,7 +49,7 @@ function sharing(feature: Feature): Feature {
 }
 
 /** A correct application: `set` adds 1 unless a job is pending, and that job adds 1 and then `lastStep`. */
-function stepping(lastStep: number): Feature {
+function stepping(lastStep: number, stepMs: number, setMs: number): Feature {
   const due: number[] = [];
   const feature: Feature = {
     steps: { render: {} },
@@ -60,27 +60,36 @@ function stepping(lastStep: number): Feature {
       },
     },
     *poll(sql) {
-      for (const id of due.splice(0)) {
-        yield* sleep(50);
+      const ids = due.splice(0);
+      if (!ids[0]) return;
+      yield* sleep(50);
+      for (const id of ids)
         yield* sql.update("things", { id }, ({ count }) => ({ count: count + 1 }));
-        yield* sleep(500);
+      yield* sleep(stepMs);
+      for (const id of ids)
         yield* sql.update("things", { id }, ({ count }) => ({
           count: count + lastStep,
           state: "",
+          names: ["done"],
         }));
-      }
     },
   };
-  return withSet(feature, ({ state, count }) => (state ? {} : { count: count + 1 }), 400);
+  return withSet(feature, ({ state, count }) => (state ? {} : { count: count + 1 }), setMs);
 }
 
 t.test("a job's own step is not taken for the change of a skipped request", async (t) => {
-  for (const lastStep of [1, -1])
-    t.not(run(t, stepping(lastStep), "render+set").verdict, "invalid", `${lastStep}`);
+  const features = {
+    "the job adds twice": stepping(1, 500, 400),
+    "the job takes its step back": stepping(-1, 500, 400),
+    "only some polls put that step at the time of the read": stepping(-1, 200, 150),
+  };
+
+  for (const [name, feature] of Object.entries(features))
+    t.not(run(t, feature, "render+set").verdict, "invalid", name);
 });
 
 t.test("early reads that fail do not clear a late write", async (t) => {
-  for (const failure of [{ body: { pending: "x".repeat(200_000) } }, 503, 429]) {
+  for (const failure of [{ body: { pending: "x".repeat(200_000) } }, 503, 429, 423]) {
     const feature = withSet(renders(wholeRow, ["render"]), () => ({ state: "approved" }));
     const rendered = new Set<number>();
     function* failing(request: Request) {
@@ -105,10 +114,17 @@ t.test("the work stays paused for a slow read", async (t) => {
 });
 
 t.test("a read that outlasts the pause does not clear a late write", async (t) => {
-  const spoilers = [(feature: Feature) => slow(feature, 5000), sharing];
+  const spoilers = [(feature: Feature) => slow(feature, 8500), sharing];
   for (const spoil of spoilers)
     for (const runsInRequest of [false, true]) {
       t.match(run(t, spoil(losesStatus(runsInRequest)), "set+render"), neverShown);
       t.match(run(t, spoil(restoresText(runsInRequest)), "set+set"), neverShown);
     }
+});
+
+t.test("without an early read, even harmless work of the setup is undecided", async (t) => {
+  t.match(run(t, sharing(overtaken(ownField)), "set+set"), {
+    verdict: "unknown",
+    summary: "may lack a change of set",
+  });
 });

@@ -28,7 +28,7 @@ type Paused = Work & { readonly step: string };
 const startMs = 500;
 const stepMs = 4;
 /** A snapshot that takes longer may be waiting for the paused work, as on a shared connection. Its reads must not time out. */
-const readMaxMs = 4000;
+const readMaxMs = 8000;
 /** Longer than two holds, and below the timeout of a request that waits for the worker. */
 const workMaxMs = 9000;
 

@@ -10,6 +10,8 @@ export const waitsMs = {
   longPoll: 400,
   /** The gap before a control. Background work that starts right after the setup would otherwise pass for a part of the operation. */
   still: 10,
+  /** Between two snapshots that follow the steps of background work. */
+  reread: 10,
   /** Background work that nothing hints at must start this soon after the response. */
   soon: 100,
   /** The longest wait for the next poll of a worker. */

@@ -16,6 +16,8 @@ import {
 } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { SnapshotRead } from "../../../interfaces/exploration.ts";
+import { Deadline } from "../../../interfaces/utilities/deadline.ts";
+import { waitsMs } from "../calls/waits.ts";
 import { racedReads, sourcesOf } from "../plan/scenarios.ts";
 import type { Progress } from "./progress.ts";
 import type { Snapshot } from "./responses.ts";
@@ -93,8 +95,6 @@ export class TrialSender {
   readonly #progress: Progress;
   readonly #reads: ReadonlyMap<string, SnapshotRead>;
   readonly #snapshotOf: SnapshotOf;
-  /** By pair and first actor: how long the second call took in the latest control that was read at once. */
-  readonly #secondMs = new Map<string, number>();
 
   constructor(options: SenderOptions, progress: Progress, snapshotOf: SnapshotOf) {
     this.#snapshotOf = snapshotOf;
@@ -263,13 +263,11 @@ export class TrialSender {
     });
     const played = { objects, action, line, first, responses: Object.fromEntries(responses) };
     if (!action.isReadAtOnce) return played;
-    const key = `${pair.name} ${action.order[0]}`;
-    if (sent[1]) this.#secondMs.set(key, sent[1].tookMs);
-    if (action.isReadLater) yield* sleep(this.#secondMs.get(key) ?? 0);
-    // The read must precede the shared numbers, which wait for all work, and the paused work.
-    const snapshot = this.#snapshotOf(played);
-    const readsAtOnce = yield* staging?.read(snapshot) ?? snapshot;
-    return { ...played, line: { ...line, readsAtOnce } };
+    // The reads must precede the shared numbers, which wait for all work, and the paused work.
+    const read = () => staging?.read(this.#snapshotOf(played)) ?? this.#snapshotOf(played);
+    const readsAtOnce = yield* read();
+    const later = action.isReadLater && { readsLater: yield* readRepeatedly(read, this.#options) };
+    return { ...played, line: { ...line, readsAtOnce, ...later } };
   }
 
   /** The calls of a sign-up must not count as those of the first operation. */
@@ -299,6 +297,20 @@ export class TrialSender {
       explorable.reads.some((read) => read.as && sourcesOf(read).every((f) => steps.includes(f)))
     );
   }
+}
+
+/** The different snapshots while background work may run. */
+function* readRepeatedly(
+  read: () => Routine<Snapshot>,
+  { clock }: SenderOptions,
+): Routine<Snapshot[]> {
+  const seen = new Map<string, Snapshot>();
+  for (const wait = new Deadline(clock, waitsMs.work); !wait.isDue();) {
+    const snapshot = yield* read();
+    seen.set(JSON.stringify(snapshot), snapshot);
+    yield* sleep(waitsMs.reread);
+  }
+  return [...seen.values()];
 }
 
 /** These scenarios look for state in the memory of a process, such as a cache. */
