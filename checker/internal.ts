@@ -90,7 +90,6 @@ export {
   type Actor,
   actorName,
   causeOf,
-  exactName,
   type FailureKind,
   type FaultMethod,
   type FollowUp,
@@ -99,14 +98,11 @@ export {
   hasFailed,
   type Observation,
   type OutageLine,
-  orderName,
   type PlannedFault,
   type PlannedPair,
-  partsOfName,
   placeholder,
   placeholdersIn,
   type Role,
-  replaysOf,
   responsePrefix,
   resultRead,
   roleOf,
@@ -121,3 +117,4 @@ export {
 export { suggests } from "./trials/normalize/names.ts";
 export { changeOf } from "./trials/normalize/places.ts";
 export { hasTime } from "./trials/normalize/states.ts";
+export { exactName, orderName, partsOfName, replaysOf } from "./trials/order-names.ts";

@@ -17,7 +17,8 @@ import { type ExplorationStats, statsOf } from "../../trials/conclude/stats.ts";
 import { describeDifference } from "../../trials/conclude/words.ts";
 import { Exploration } from "../../trials/exploration.ts";
 import type { DoubtCode, RunDoubt } from "../../trials/explored-line.ts";
-import { causeOf, replaysOf } from "../../trials/lines.ts";
+import { causeOf } from "../../trials/lines.ts";
+import { replaysOf } from "../../trials/order-names.ts";
 import { doubtsIn } from "../../trials/stored-lines.ts";
 
 const parts = [

@@ -3,7 +3,7 @@
 import type { Actor, Schedule } from "../lines.ts";
 import { fieldOf, isItem, type Location, placesWithin, valuesAt } from "../normalize/places.ts";
 import { marksOf, numberOf, textOf } from "../normalize/values.ts";
-import { marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
+import { isGone, marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
 import { type Difference, differences, growthOf } from "./differences.ts";
 
 /** What a read shows in some snapshots. */
@@ -139,11 +139,11 @@ function earlyTest(
 
 /** Whether an object or an item of the setup is there, although the other order has deleted it. */
 function isRestored(place: Difference, all: readonly ObservedTrial[]): boolean {
-  const isGone = place.path.length === 0 && [404, 410].includes(numberOf(place.expected));
+  const isDeleted = place.path.length === 0 && isGone({ status: numberOf(place.expected) });
   const isOfSetup = plainOf("", all).some((one) => textAt(one, place) === textOf(place.observed));
   // An item without a mark or an id may be a new one.
   const isKnownItem = isItem(place) && place.path.at(-1) !== "[]";
-  return isOfSetup && (isGone || (isKnownItem && growthOf(place) > 0));
+  return isOfSetup && (isDeleted || (isKnownItem && growthOf(place) > 0));
 }
 
 /** Whether a control differs from its first request alone. It takes two controls of that request to tell a change from an id. */

@@ -139,16 +139,9 @@ function afterWork(
     ({ value }) =>
       !needsProbe || probes.some((one) => value.isIn(atOnce(one)) && lacks(one, value)),
   );
-  // The work itself may set a flag and clear it again, so the first request alone must never show the value.
   const first = order.slice(0, 1);
-  const watched = probesIn(first, all).filter(({ later }) => later);
-  const steps = watched.flatMap((one) =>
-    [one.atOnce, ...(one.later ?? [])].map((state) => ({ ...one, state })),
-  );
-  const isWatched = watched.length >= waitingMin;
-  const isOfLast = ({ value, isUnique }: Suspect) =>
-    isUnique || (isWatched && steps.some((one) => lacks(one, value)) && !steps.some(value.isIn));
-  const lost = vanished.filter(isOfLast);
+  const { isWatched, neverSets } = watchedWork(first, all);
+  const lost = vanished.filter(({ value, isUnique }) => isUnique || neverSets(value));
   if (vanished[0] && !lost[0] && !isWatched)
     return pending(kept, "control", [{ order: first, isReadAtOnce: true, isReadLater: true }]);
   if (lost[0] && lost.every((one) => one.mayBeIntended)) return pending(lost, "reversal", []);
@@ -162,6 +155,18 @@ function afterWork(
   }
   // A read without the value proves nothing, because it may have come from a cache or after the work.
   return pending(kept, "read", probes.length < probesMax ? [{ order, isReadAtOnce: true }] : []);
+}
+
+/** Background work may set a flag and clear it again. Only repeated reads after its request alone can rule that out. */
+function watchedWork(first: Order, all: readonly ObservedTrial[]) {
+  const watched = probesIn(first, all).filter(({ later }) => later);
+  const steps = watched.flatMap((one) =>
+    [one.atOnce, ...(one.later ?? [])].map((state) => ({ ...one, state })),
+  );
+  const isWatched = watched.length >= waitingMin;
+  const neverSets = (value: Suspect["value"]): boolean =>
+    isWatched && steps.some((one) => lacks(one, value)) && !steps.some(value.isIn);
+  return { isWatched, neverSets };
 }
 
 /**

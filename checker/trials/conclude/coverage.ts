@@ -8,16 +8,14 @@ import type { Comparison } from "../decide/compare-trials.ts";
 import { obstacle } from "../explored-line.ts";
 import {
   type Observation,
-  orderName,
   type PlannedFault,
   type PlannedPair,
-  partsOfName,
   placeholdersIn,
-  replaysOf,
   type Trial,
   writesOf,
 } from "../lines.ts";
 import { fieldOf, placesIn } from "../normalize/places.ts";
+import { orderName, partsOfName, replaysOf } from "../order-names.ts";
 import type { ExplorationRun, TrialResult } from "./results.ts";
 import { describePair } from "./words.ts";
 

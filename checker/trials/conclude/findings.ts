@@ -17,14 +17,13 @@ import { isKnownFinding, lateCallName, originalOf } from "../decide/result-names
 import type { Exploration } from "../exploration.ts";
 import {
   causeOf,
-  exactName,
-  orderName,
   type PlannedFault,
   type PlannedPair,
   type Trial,
   type TrialCall,
 } from "../lines.ts";
 import { fieldOf, type Location, pathText } from "../normalize/places.ts";
+import { exactName, orderName } from "../order-names.ts";
 import { rows } from "./other-rows.ts";
 import { realValues } from "./real-values.ts";
 import type { ExplorationRun, Occurrence } from "./results.ts";

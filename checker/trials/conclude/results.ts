@@ -8,7 +8,7 @@ import { type DifferenceResult, isOpen } from "../decide/judge.ts";
 import { isInBaseline, placeName, readName, whoIn } from "../decide/result-names.ts";
 import type { Exploration, PairComparison } from "../exploration.ts";
 import type { ExploredLine } from "../explored-line.ts";
-import { actorName, causeOf, exactName, orderName, replaysOf, type Trial } from "../lines.ts";
+import { actorName, causeOf, type Trial } from "../lines.ts";
 import {
   isItem,
   type Located,
@@ -17,6 +17,7 @@ import {
   pathText,
   placesIn,
 } from "../normalize/places.ts";
+import { exactName, orderName, replaysOf } from "../order-names.ts";
 import { describeSuspicion } from "../outages.ts";
 import { erasuresIn } from "./erased-data.ts";
 import { rows } from "./other-rows.ts";
