@@ -23,13 +23,15 @@ import {
 } from "../../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { imageFact, theNodes } from "../../interfaces/utilities/planned-images.ts";
+import { type AnomalyTimes, noTimes, timesOf } from "../../run/execute/anomaly-times.ts";
 import { sha256 } from "../../systems/archive/archived-system.ts";
 import { anomalyNamed, type Finding, findingIn, kindsOf } from "./finding.ts";
 import { without } from "./shrink/failing-run.ts";
 
 /** One finding of a stored run. */
 export type Failure = Pick<RunResult, "seed" | "driver" | "bug"> &
-  Finding & {
+  Finding &
+  AnomalyTimes & {
     /** An absolute path. The paths in `workload` are relative to it. */
     readonly runDir: string;
     readonly result: RunResult;
@@ -39,8 +41,6 @@ export type Failure = Pick<RunResult, "seed" | "driver" | "bug"> &
     readonly schedule: Mapping;
     /** The digest of the nodes' image. Null unless a system file ran in Docker. */
     readonly image: string | null;
-    /** When the finding first showed, on the clock of `result.faults`. Null if none has a time. */
-    readonly anomalyNs: number | null;
     /** How long the phases lasted, which `until` leaves open. Absent without phases. */
     readonly phasesMs?: number;
     /** Has the finding's rate and shrunk test. It is `runDir` for the default finding, and may not exist yet for another. */
@@ -93,7 +93,7 @@ export async function openFailure(run: string, name?: string): Promise<Failure> 
     }),
     schedule: (await readMapping(join(runDir, "schedule.yaml"))) ?? {},
     image: provenance[imageFact(theNodes)] ?? null,
-    anomalyNs: await readAnomalyNs(runDir, result, finding.kind),
+    ...(await readAnomalyTimes(runDir, result, finding.kind)),
   };
 }
 
@@ -139,14 +139,15 @@ export async function readMapping(file: string): Promise<Mapping | null> {
   return mappingIn(value);
 }
 
-export async function readAnomalyNs(
+/** The times of a finding's first anomaly, on the clock of `result.faults`. */
+export async function readAnomalyTimes(
   runDir: string,
   result: RunResult,
   kind: string,
-): Promise<number | null> {
-  const history = storedHistory(runDir);
-  const { time, operation } = anomalyNamed(result, kind) ?? {};
-  if (time !== undefined || operation === undefined || !existsSync(history)) return time ?? null;
-  const found = (await readTable(history)).find(operation);
-  return found?.return ?? found?.call ?? null;
+): Promise<AnomalyTimes> {
+  const [anomaly, history] = [anomalyNamed(result, kind), storedHistory(runDir)];
+  if (anomaly === undefined) return noTimes;
+  const isInHistory = anomaly.operation !== undefined && existsSync(history);
+  const table = isInHistory ? await readTable(history) : undefined;
+  return timesOf(anomaly, (index) => table?.find(index));
 }

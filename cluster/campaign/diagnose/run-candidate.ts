@@ -6,13 +6,14 @@ import type { RoleTurns } from "../../../reports/campaign/coverage.ts";
 import { faultFilesIn } from "../../../workloads/src/fault-files.ts";
 import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import { noTimes } from "../../run/execute/anomaly-times.ts";
 import { errorKind } from "../../run/execute/error-kind.ts";
 import { executeInMemory, executeRun, withFolder } from "../../run/execute/executor.ts";
 import { planRun } from "../../run/planning/plan-run.ts";
 import { folderCommand } from "../../run/planning/repeat-command.ts";
 import { prepareRun, type Testbed } from "../../run/prepare/prepare-run.ts";
 import { readStoredRun } from "../../run/prepare/read-stored-run.ts";
-import { type Failure, readAnomalyNs } from "./failure.ts";
+import { type Failure, readAnomalyTimes } from "./failure.ts";
 import { anomalyNamed } from "./finding.ts";
 import { entriesIn } from "./shrink/failing-run.ts";
 import { classifyTrial, type RunCandidate } from "./trial.ts";
@@ -43,7 +44,7 @@ export function storedTrial(failure: Failure, testbed: Testbed): RunCandidate {
       const trial = classifyTrial(failure, result);
       await onFinished?.(out, trial);
       if (trial.outcome !== "same") return trial;
-      return { ...trial, anomalyNs: await readAnomalyNs(out, result, trial.reason) };
+      return { ...trial, times: await readAnomalyTimes(out, result, trial.reason) };
     } catch (error) {
       if (errorKind(error) === "ourBug" && !testbed.drainSignal.aborted) throw error;
       return { outcome: "undecided", reason: messageOf(error), error };
@@ -101,11 +102,9 @@ export async function memoryTrial(failure: Failure, testbed: Testbed): Promise<R
       }));
       const trial = classifyTrial(failure, { ...result, faults });
       const anomaly = anomalyNamed(result, trial.reason);
-      const check = result.checks.findIndex(
-        ({ anomalies }) => anomaly && anomalies.includes(anomaly),
-      );
-      const anomalyNs = inLoad(run.anomalyTimes[check] ?? null);
-      return { ...trial, anomalyNs };
+      const at = anomaly ? result.checks.flatMap((check) => check.anomalies).indexOf(anomaly) : -1;
+      const { anomalyNs, firstNs } = run.anomalyTimes[at] ?? noTimes;
+      return { ...trial, times: { anomalyNs: inLoad(anomalyNs), firstNs: inLoad(firstNs) } };
     } catch (error) {
       return { outcome: "undecided", reason: messageOf(error), error };
     }

@@ -8,6 +8,7 @@ import {
 import { lostWritesIn } from "../../../reports/explanation/totals.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import type { Mapping } from "../../../workloads/src/yaml/yaml-source.ts";
+import type { AnomalyTimes } from "../../run/execute/anomaly-times.ts";
 import type { Failure } from "./failure.ts";
 import { type Finding, shortName } from "./finding.ts";
 
@@ -36,8 +37,8 @@ export type TrialResult = {
   readonly reason: string;
   /** Absent if the run did not finish. */
   readonly result?: RunResult;
-  /** For `same`, if the trial knows it: as in `Failure`. */
-  readonly anomalyNs?: number | null;
+  /** For `same`, if the trial knows them. */
+  readonly times?: AnomalyTimes;
   /** Why the run did not finish: an impossible candidate, an environment failure or Ctrl-C. */
   readonly error?: unknown;
 };

@@ -5,6 +5,7 @@ import type { FaultCounts } from "../../../reports/campaign/fault-counts.ts";
 import type { HistoryFigures } from "../../../reports/campaign/history-figures.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import type { Judged } from "../verdict/explain/judged.ts";
+import type { AnomalyTimes } from "./anomaly-times.ts";
 
 /** The result of a simulation that wrote no files, as plain JSON. */
 export type SimSummary = {
@@ -34,8 +35,8 @@ export type SimDetails = Pick<RunResult, "nodes" | "durationMs" | "provenance"> 
   readonly turns: RoleTurns;
   /** The time of the first operation. A simulated run's clock starts earlier, at the boot. */
   readonly loadStartNs: number;
-  /** For each of `judged.checks`: when its first anomaly showed, in nanoseconds, or null. */
-  readonly anomalyTimes: readonly (number | null)[];
+  /** For each anomaly of `judged.checks`, in order. */
+  readonly anomalyTimes: readonly AnomalyTimes[];
 };
 
 /** `error`: the run ended with an internal error, or differed from its repetition. */

@@ -5,6 +5,7 @@ import type { Size } from "../../../../reports/store/diagnosis.ts";
 import { defaultClientsMax } from "../../../../workloads/src/groups-and-phases.ts";
 import { durationIn } from "../../../../workloads/src/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
+import type { AnomalyTimes } from "../../../run/execute/anomaly-times.ts";
 
 // Helpers with which `shrink` reads a failing run and edits its workload. The workload is the plain value of its YAML.
 
@@ -19,13 +20,10 @@ export type Variation = {
 };
 
 /** A run that failed in the original way. Candidates are derived from what happened in it. */
-export type FailingRun = {
+export type FailingRun = AnomalyTimes & {
   readonly workload: Mapping;
   readonly seed: number;
   readonly result: RunResult;
-  /** The name of the finding in `result`. */
-  readonly kind: string;
-  readonly anomalyNs: number | null;
   readonly loadMs: number;
 };
 

@@ -7,7 +7,6 @@ import {
   mappingIn,
 } from "../../../../workloads/src/yaml/yaml-source.ts";
 import type { Rng } from "../../../interfaces/utilities/rng.ts";
-import { anomalyNamed } from "../finding.ts";
 import { byRole, sourceOf } from "./by-role.ts";
 import {
   entriesIn,
@@ -38,8 +37,8 @@ function anomalyMs({ result, anomalyNs, loadMs }: FailingRun): number {
 function suspectsOf(run: FailingRun): Injection[] {
   const endMs = anomalyMs(run);
   const lastMs = ({ toMs, effective }: Injection) => Math.min(toMs, endMs) / (effective ? 1 : 2);
-  // A write that is lost early may be missed only by the final reads. Its acknowledgement is then the better clue.
-  const firstMs = scheduleMs(run.result, anomalyNamed(run.result, run.kind)?.core?.[0]?.callTime);
+  // A write that is lost early may be missed only by the final reads. Its own time is then the better clue.
+  const firstMs = scheduleMs(run.result, run.firstNs);
   // An application is checked only at the end, long after the faults that hit the failed calls.
   const blamed = run.result.checks.flatMap(({ attribution }) => attribution?.faults ?? []);
   const gapMs = (one: Injection) =>

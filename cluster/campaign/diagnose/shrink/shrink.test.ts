@@ -44,6 +44,7 @@ const failure = {
   },
   result: resultWith(faults),
   anomalyNs: 15e9,
+  firstNs: null,
   schedule: {},
   workload: {
     ...{ name: "w", summary: "many faults", nodes: 5, clients: 10, keys: { count: 8 } },

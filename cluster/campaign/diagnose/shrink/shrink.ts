@@ -3,6 +3,7 @@ import type { ShrinkSummary, Size } from "../../../../reports/store/diagnosis.ts
 import { durationIn } from "../../../../workloads/src/yaml/units.ts";
 import { type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { createRng } from "../../../interfaces/utilities/rng.ts";
+import { noTimes } from "../../../run/execute/anomaly-times.ts";
 import type { Failure } from "../failure.ts";
 import { allRuns, noRuns, type Tally, withOutcome } from "../rate.ts";
 import type { RunCandidate, TrialResult } from "../trial.ts";
@@ -178,17 +179,14 @@ class Search {
     return false;
   }
 
-  #failingRun(
-    workload: Mapping,
-    { result, reason: kind, anomalyNs = null }: TrialResult,
-  ): FailingRun {
+  #failingRun(workload: Mapping, { result, times = noTimes }: TrialResult): FailingRun {
     if (result === undefined) throw new RangeError("a failure needs a result");
     const isEpisodic = mappingIn(workload["nemesis"])["episodes"] !== undefined;
     const loadMs =
       durationIn(workload["duration"]) ??
       (isEpisodic ? result.loadMs : undefined) ??
       this.best.loadMs;
-    return { workload, seed: result.seed, result, kind, anomalyNs, loadMs };
+    return { workload, seed: result.seed, result, ...times, loadMs };
   }
 
   async #runOnce({ workload, change }: Variation, seed: number): Promise<TrialResult> {

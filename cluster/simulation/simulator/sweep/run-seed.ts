@@ -1,9 +1,10 @@
-import type { Anomaly, Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
 import { formatOp } from "porcupine-ts/internal";
 import { toStoredName } from "../../../../nemesis/stored-names.ts";
 import { eventCoverageOf } from "../../../../reports/campaign/event-coverage.ts";
 import { countFaults } from "../../../../reports/campaign/fault-counts.ts";
 import { createFigureReader } from "../../../../reports/campaign/history-figures.ts";
+import { timesOf } from "../../../run/execute/anomaly-times.ts";
 import {
   failedCheckers,
   type SimDetails,
@@ -65,16 +66,16 @@ function detailsOf(simulated: Simulated, judged: Judged): SimDetails {
     figures: reader.figures(),
     turns: simulated.turns,
     loadStartNs: ops[0]?.time ?? 0,
-    anomalyTimes: judged.checks.map(({ anomalies: [first] }) => timeOf(first, ops)),
+    anomalyTimes: judged.checks.flatMap(({ anomalies }) =>
+      anomalies.map((one) => timesOf(one, (index) => spanOf(index, ops))),
+    ),
   };
 }
 
-/** An anomaly in an operation shows when that operation returns. */
-function timeOf(anomaly: Anomaly | undefined, ops: readonly Op[]): number | null {
-  if (anomaly?.time !== undefined || anomaly?.operation === undefined) return anomaly?.time ?? null;
-  const call = ops.find(({ index }) => index === anomaly.operation);
-  const end = ops.find(({ index, process }) => process === call?.process && index > call.index);
-  return (end ?? call)?.time ?? null;
+function spanOf(invocation: number, ops: readonly Op[]) {
+  const call = ops.find(({ index }) => index === invocation);
+  const end = ops.find(({ index, process }) => process === call?.process && index > invocation);
+  return { call: call?.time, return: end?.time };
 }
 
 /** Returns the run's duration in virtual time, and its provenance. */
