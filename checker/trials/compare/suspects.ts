@@ -1,8 +1,15 @@
 // Finds the values that a late write may have taken from a control, for `undone-controls.ts` to decide. An order such as `10` names
 // the actors of a control, and a mark is the placeholder of a unique value.
 import type { Actor, Schedule } from "../lines.ts";
-import { fieldOf, isItem, type Location, placesWithin, valuesAt } from "../normalize/places.ts";
-import { marksOf, numberOf, textOf } from "../normalize/values.ts";
+import {
+  fieldOf,
+  isInList,
+  isItem,
+  type Location,
+  placesWithin,
+  valuesAt,
+} from "../normalize/places.ts";
+import { isSameShape, marksOf, numberOf, textOf } from "../normalize/values.ts";
 import { isGone, marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
 import { type Difference, differences, growthOf } from "./differences.ts";
 
@@ -25,7 +32,7 @@ export type Suspect = {
   readonly mayBeIntended?: boolean;
 };
 
-type Marked = Shown & { readonly field: string; readonly mark: string };
+type Marked = Shown & { readonly field: string; readonly mark: string; readonly isListed: boolean };
 
 /** A field that only varies, such as the name of a replica, must not fit by chance in any of a hundred pairs. */
 const agreeingMin = 4;
@@ -42,6 +49,24 @@ export function uniqueSuspects(order: Order, all: readonly ObservedTrial[]): Sus
       .map(
         (value) => ({ control, value, missing, isUnique: true, mayBeStored: value.isIn }) as const,
       ),
+  );
+}
+
+/**
+ * The items of the setup that the last request removes from a list, alone and in the other order, but that a control has. Their
+ * marks identify them, so it does not matter whether the first request has changed them.
+ */
+export function removalSuspects(order: Order, all: readonly ObservedTrial[]): Suspect[] {
+  const last = order.slice(1);
+  const [reversed, alone, starts] = [reversedOf(order, all), plainOf(last, all), plainOf("", all)];
+  const missing = [last, ""].flatMap((one) => (plainOf(one, all)[0] ? [] : { order: one }));
+  return plainOf(order, all).flatMap((control) =>
+    setupValuesIn(control).flatMap(({ read, isListed, isIn }) => {
+      const value: Shown = { read, isIn: (one) => one.state.has(read) && !isIn(one) };
+      const isRemoved = [...reversed, ...alone].every(value.isIn) && starts.every(isIn);
+      if (!isListed || !reversed[0] || !isRemoved) return [];
+      return { control, value, missing, mayBeStored: value.isIn };
+    }),
   );
 }
 
@@ -79,7 +104,7 @@ export function otherSuspects(
           missing: missing.map((one) => ({ order: one })),
           mayBeStored: earlyTest(place, order, all),
           // A job may act on a flag and then clear it, but it must not bring back what was deleted.
-          mayBeIntended: !succeeded(reversed) && !isRestored(place, all),
+          mayBeIntended: endsWithoutEffect(reversed, all) && !isRestored(place, all),
         };
       }),
   );
@@ -98,7 +123,10 @@ function missingFor(
   const [first = "", last = ""] = order;
   const controls = new Map([first, last, ""].map((one) => [one, plainOf(one, all)]));
   controls.set(last + first, reversedOf(order, all));
-  const texts = [...controls.values()].map((same) => same.map((one) => textAt(one, place)));
+  const wordFor = wordsAt(place, plainOf(order, all));
+  const texts = [...controls.values()].map((same) =>
+    same.map((one) => wordFor(textAt(one, place))),
+  );
   if (texts.some((same) => new Set(same).size > 1)) return undefined;
   const [ofFirst, ofLast, atStart, ofReversed] = texts.map(([text]) => text);
   if (ofFirst === undefined) return [first];
@@ -108,8 +136,16 @@ function missingFor(
   // After a rejection, each shared place looks contested. Something must then remain of the last request.
   const mayWin = () => plainOf(last + first, all)[0] !== undefined || hasTraceOfLast(control, all);
   const isExplained = isKnown && (ofLast === atStart || (isContested && mayWin()));
-  if (ofFirst !== textOf(place.observed) || isExplained) return undefined;
+  if (ofFirst !== wordFor(textOf(place.observed)) || isExplained) return undefined;
   return [...controls].flatMap(([one, { length }]) => (length < agreeingMin ? [one] : []));
+}
+
+/** A token differs in each control. If the other order has none, all tokens count as one value. */
+function wordsAt(place: Difference, equals: readonly ObservedTrial[]): (text: string) => string {
+  const due = textOf(place.expected);
+  const others = equals.map((one) => textAt(one, place)).filter((text) => text !== due);
+  const isToken = new Set(others).size > 1 && !isSameShape(place.expected, place.observed);
+  return (text) => (isToken && text !== due ? "(a token)" : text);
 }
 
 /**
@@ -146,16 +182,23 @@ function isRestored(place: Difference, all: readonly ObservedTrial[]): boolean {
   return isOfSetup && (isDeleted || (isKnownItem && growthOf(place) > 0));
 }
 
-/** Whether a control differs from its first request alone. It takes two controls of that request to tell a change from an id. */
+/** Whether the last request of a control was rejected, or changed nothing although it does on its own. It then started no job. */
+function endsWithoutEffect(control: ObservedTrial, all: readonly ObservedTrial[]): boolean {
+  const hasTrace = (one: ObservedTrial) => hasTraceOfLast(one, all);
+  const alone = plainOf(orderOf(control).slice(-1), all);
+  return !succeeded(control) || (alone.some(hasTrace) && !hasTrace(control));
+}
+
+/** Whether a control differs from those without its last request. It takes two of them to tell a change from an id. */
 function hasTraceOfLast(control: ObservedTrial, all: readonly ObservedTrial[]): boolean {
-  const [alone, ...equals] = plainOf(orderOf(control).slice(0, 1), all);
+  const [alone, ...equals] = plainOf(orderOf(control).slice(0, -1), all);
   const isStable = (place: Difference) =>
     equals.every((one) => textAt(one, place) === textOf(place.expected));
   return Boolean(alone && equals[0] && differences(alone.state, control.state).some(isStable));
 }
 
 /** The marks of the setup that a control shows. */
-export function setupValuesIn(control: ObservedTrial): Shown[] {
+export function setupValuesIn(control: ObservedTrial): Marked[] {
   const prefixes = [0, 1].map((slot) => prefixOf(control, slot));
   return markedIn(control).filter(({ mark }) => !prefixes.some((one) => mark.startsWith(one)));
 }
@@ -215,7 +258,8 @@ function markedAt({ state }: Pick<ObservedTrial, "state">, read: string): Marked
     marksOf(place.values).map((mark): Marked => {
       const field = fieldOf(place);
       const isSame = (one: Marked) => one.field === field && one.mark === mark;
-      return { read, field, mark, isIn: (other) => markedAt(other, read).some(isSame) };
+      const isIn: Shown["isIn"] = (other) => markedAt(other, read).some(isSame);
+      return { read, field, mark, isListed: isInList(place), isIn };
     }),
   );
 }

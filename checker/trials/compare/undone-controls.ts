@@ -15,6 +15,7 @@ import {
   lacks,
   otherSuspects,
   plainOf,
+  removalSuspects,
   type Suspect,
   setupValuesIn,
   succeeded,
@@ -54,7 +55,9 @@ export function sortControls(
 ): SortedControls {
   const isOfWrites = pair.kind === "race" && writesOf(pair).length === 2;
   const decisions = (isOfWrites ? ["01", "10"] : []).map((order) => {
-    const others = seeksLateWrites ? otherSuspects(order, all, tests) : [];
+    const others = seeksLateWrites
+      ? [...removalSuspects(order, all), ...otherSuspects(order, all, tests)]
+      : [];
     const suspects = [...uniqueSuspects(order, all), ...onceStored(others, order, all)];
     return decide(suspects, order, all, seeksLateWrites);
   });
