@@ -178,9 +178,10 @@ export function legalControls(
 
 /** Whether the call that failed second in this control only repeats a deletion or an idempotent write, or met a rate limit. */
 export function excusesSuccess(
-  { calls: [, second], reads }: Trial,
+  trial: Trial,
   { pair, plan }: Pick<Controlled, "pair" | "plan">,
 ): boolean {
+  const [, second] = trial.calls;
   if (second === undefined) return false;
   const retried = plan.pairs.flatMap(({ kind, operations }) =>
     kind === "retry" ? operations : [],
@@ -192,12 +193,16 @@ export function excusesSuccess(
   return (
     second.status === 429 ||
     (isRepeat && (isDeletion || (plan.idempotent ?? retried).includes(f))) ||
-    (isGone(second) && (isDeletion || Object.values(reads).some((one) => one.isOwn && isGone(one))))
+    (isGone(second) && (isDeletion || hasGoneObject(trial)))
   );
 }
 
 export function isGone({ status }: { status?: number | undefined } = {}): boolean {
   return status === 404 || status === 410;
+}
+
+export function hasGoneObject({ reads }: Trial): boolean {
+  return Object.values(reads).some((one) => one.isOwn && isGone(one));
 }
 
 /** Whether each call that succeeded in the trial did so in the control too. */

@@ -9,8 +9,15 @@ import {
   placesWithin,
   valuesAt,
 } from "../normalize/places.ts";
-import { isSameShape, marksOf, numberOf, textOf } from "../normalize/values.ts";
-import { isGone, marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
+import { isEmpty, marksOf, numberOf, textOf } from "../normalize/values.ts";
+import {
+  hasGoneObject,
+  isGone,
+  marksIn,
+  type ObservedTrial,
+  type Order,
+  orderOf,
+} from "./controls.ts";
 import { type Difference, differences, growthOf } from "./differences.ts";
 
 /** What a read shows in some snapshots. */
@@ -32,7 +39,11 @@ export type Suspect = {
   readonly mayBeIntended?: boolean;
 };
 
-type Marked = Shown & { readonly field: string; readonly mark: string; readonly isListed: boolean };
+export type Marked = Shown & {
+  readonly field: string;
+  readonly mark: string;
+  readonly isListed: boolean;
+};
 
 /** A field that only varies, such as the name of a replica, must not fit by chance in any of a hundred pairs. */
 const agreeingMin = 4;
@@ -53,8 +64,8 @@ export function uniqueSuspects(order: Order, all: readonly ObservedTrial[]): Sus
 }
 
 /**
- * The items of the setup that the last request removes from a list, alone and in the other order, but that a control has. Their
- * marks identify them, so it does not matter whether the first request has changed them.
+ * The marks of the setup that the last request removes from a list, alone and in the other order, but that a control has. They
+ * show an item that is back even if the first request has changed it, which gives it another place.
  */
 export function removalSuspects(order: Order, all: readonly ObservedTrial[]): Suspect[] {
   const last = order.slice(1);
@@ -65,7 +76,9 @@ export function removalSuspects(order: Order, all: readonly ObservedTrial[]): Su
       const value: Shown = { read, isIn: (one) => one.state.has(read) && !isIn(one) };
       const isRemoved = [...reversed, ...alone].every(value.isIn) && starts.every(isIn);
       if (!isListed || !reversed[0] || !isRemoved) return [];
-      return { control, value, missing, mayBeStored: value.isIn };
+      // A list may only filter by a flag that the job clears on purpose.
+      const mayBeIntended = endsWithoutEffect(reversed[0], all) && !hasGoneObject(reversed[0]);
+      return { control, value, missing, mayBeStored: value.isIn, mayBeIntended };
     }),
   );
 }
@@ -104,7 +117,7 @@ export function otherSuspects(
           missing: missing.map((one) => ({ order: one })),
           mayBeStored: earlyTest(place, order, all),
           // A job may act on a flag and then clear it, but it must not bring back what was deleted.
-          mayBeIntended: endsWithoutEffect(reversed, all) && !isRestored(place, all),
+          mayBeIntended: endsWithoutEffect(reversed, all) && !isRestored(place, reversed, all),
         };
       }),
   );
@@ -144,7 +157,7 @@ function missingFor(
 function wordsAt(place: Difference, equals: readonly ObservedTrial[]): (text: string) => string {
   const due = textOf(place.expected);
   const others = equals.map((one) => textAt(one, place)).filter((text) => text !== due);
-  const isToken = new Set(others).size > 1 && !isSameShape(place.expected, place.observed);
+  const isToken = new Set(others).size > 1 && !isItem(place) && place.expected.every(isEmpty);
   return (text) => (isToken && text !== due ? "(a token)" : text);
 }
 
@@ -174,15 +187,21 @@ function earlyTest(
 }
 
 /** Whether an object or an item of the setup is there, although the other order has deleted it. */
-function isRestored(place: Difference, all: readonly ObservedTrial[]): boolean {
+function isRestored(
+  place: Difference,
+  reversed: ObservedTrial,
+  all: readonly ObservedTrial[],
+): boolean {
   const isDeleted = place.path.length === 0 && isGone({ status: numberOf(place.expected) });
   const isOfSetup = plainOf("", all).some((one) => textAt(one, place) === textOf(place.observed));
   // An item without a mark or an id may be a new one.
   const isKnownItem = isItem(place) && place.path.at(-1) !== "[]";
-  return isOfSetup && (isDeleted || (isKnownItem && growthOf(place) > 0));
+  return (
+    isOfSetup && (isDeleted || (isKnownItem && growthOf(place) > 0 && hasGoneObject(reversed)))
+  );
 }
 
-/** Whether the last request of a control was rejected, or changed nothing although it does on its own. It then started no job. */
+/** Whether the last request of a control was rejected, or shows no effect although it does on its own. It may have started no job. */
 function endsWithoutEffect(control: ObservedTrial, all: readonly ObservedTrial[]): boolean {
   const hasTrace = (one: ObservedTrial) => hasTraceOfLast(one, all);
   const alone = plainOf(orderOf(control).slice(-1), all);

@@ -140,7 +140,8 @@ function afterWork(
   const probes = probesIn(order, all);
   const vanished = kept.filter(
     ({ value }) =>
-      !needsProbe || probes.some((one) => value.isIn(atOnce(one)) && lacks(one, value)),
+      !needsProbe ||
+      probes.some((one) => hasShown(one, value) && value.isIn(atOnce(one)) && lacks(one, value)),
   );
   const first = order.slice(0, 1);
   const { isWatched, neverSets } = watchedWork(first, all);
@@ -197,9 +198,7 @@ function undoneBySetup(order: Order, all: readonly ObservedTrial[]): Decision {
   const lost = restored.filter(({ value }) =>
     waiting.some((one) => !succeeded(one) || lacks(one, value)),
   );
-  const seen = lost.filter(
-    (one) => couldRead(one.control, one) || isGone(one.control.readsAtOnce?.[one.value.read]),
-  );
+  const seen = lost.filter(({ control, value }) => hasShown(control, value));
   return unwaited ?? (seen[0] ? pending(seen, "order", []) : pending(lost, "read", []));
 }
 
@@ -239,6 +238,11 @@ function probesIn(order: Order, all: readonly ObservedTrial[]): Probe[] {
 function couldRead(probe: ObservedTrial, { value: { read } }: Pick<Suspect, "value">): boolean {
   const early = { ...probe, reads: probe.readsAtOnce ?? {} };
   return probe.atOnce?.has(read) === true && (!isRefused(early, read) || isRefused(probe, read));
+}
+
+/** A deleted object is also refused only at first, if it comes back. */
+function hasShown(probe: ObservedTrial, value: Suspect["value"]): boolean {
+  return couldRead(probe, { value }) || isGone(probe.readsAtOnce?.[value.read]);
 }
 
 function atOnce(probe: Probe): ObservedTrial {

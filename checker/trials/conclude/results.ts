@@ -224,7 +224,7 @@ function suspicionsIn({ pair, unresolved }: PairComparison): Occurrence[] {
         "Look for a job that saves data that it read before the request",
       ],
       reversal: [
-        `no control can show whether that is intended, because ${first} fails or does nothing after ${last}`,
+        `no control can show whether that is intended, because ${first} fails or shows no effect after ${last}`,
         "Look for a job that saves data that it read before the request",
       ],
     }[lack];

@@ -50,7 +50,10 @@ t.test("any other loss is undecided, because a job may clear a flag on purpose",
     "a flag": [() => ({ count: 0 }), () => ({ state: "closed", count: 1 })],
     "a status that both set": [() => ({ state: "done" }), () => ({ state: "cancelled" })],
   };
-  const undecided = { code: "not-compared", text: "because render fails or does nothing after end" };
+  const undecided = {
+    code: "not-compared",
+    text: "because render fails or shows no effect after end",
+  };
 
   for (const [name, loss] of Object.entries(losses))
     t.match(explore(...loss), { verdict: "unknown", results: [undecided] }, name);
