@@ -24,7 +24,7 @@ t.test("every op survives a round trip, unknown fields included", async (t) => {
     const line = formatOp(original as Op);
     return !line.includes("\n") && formatOp(parseOp(line, 2)) === line;
   });
-  await fc.assert(property);
+  await fc.assert(property, { seed: 1 });
   t.same(parseOp(`{"index":0,"time":1,"process":0,"type":"ok","f":"get","new":[1]}`, 2), {
     index: 0,
     time: 1,

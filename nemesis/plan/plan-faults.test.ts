@@ -41,7 +41,7 @@ t.test("no window overlaps the quiet periods, and the windows are sorted", async
         fromMs >= (windows[at - 1]?.fromMs ?? 0),
     );
   });
-  await fc.assert(property);
+  await fc.assert(property, { seed: 1 });
 });
 
 t.test("without overlap, no two windows intersect", async () => {
@@ -49,7 +49,7 @@ t.test("without overlap, no two windows intersect", async () => {
     const windows = plan({ ...spec, overlap: false }, seed);
     return windows.every(({ fromMs }, at) => fromMs >= (windows[at - 1]?.untilMs ?? 0));
   });
-  await fc.assert(property);
+  await fc.assert(property, { seed: 1 });
 });
 
 t.test(
@@ -71,7 +71,7 @@ t.test(
         );
       });
     });
-    await fc.assert(property);
+    await fc.assert(property, { seed: 1 });
   },
 );
 

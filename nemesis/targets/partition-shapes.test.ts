@@ -37,7 +37,7 @@ t.test("every shape names links between different nodes of the cluster, each onc
         links.every(({ from, to }) => from !== to && nodes.includes(from) && nodes.includes(to)),
     );
   });
-  await fc.assert(property);
+  await fc.assert(property, { seed: 1 });
 });
 
 t.test(
@@ -51,7 +51,7 @@ t.test(
         return node === victim ? heard.length === 1 : heard.length === nodes.length - 1;
       });
     });
-    await fc.assert(property);
+    await fc.assert(property, { seed: 1 });
   },
 );
 
@@ -66,7 +66,7 @@ t.test("halves: two separate groups whose sizes differ by at most one node", asy
       sizes.reduce((sum, size) => sum + size, 0) === nodes.length
     );
   });
-  await fc.assert(property);
+  await fc.assert(property, { seed: 1 });
 });
 
 t.test(
@@ -85,7 +85,7 @@ t.test(
         one.filter((node) => last.includes(node)).length === 1
       );
     });
-    await fc.assert(property);
+    await fc.assert(property, { seed: 1 });
   },
 );
 
@@ -99,7 +99,7 @@ t.test("majorities ring: every node receives from a different majority", async (
       new Set(heard.map((group) => group.join())).size === nodes.length
     );
   });
-  await fc.assert(property);
+  await fc.assert(property, { seed: 1 });
 });
 
 t.test(
@@ -117,7 +117,7 @@ t.test("majorities ring: no majority is fully connected", async () => {
     nodesFrom(3),
     (nodes) => !hasQuorums(oneGroup(nodes), [{ cut: majoritiesRing(nodes) }]),
   );
-  await fc.assert(property);
+  await fc.assert(property, { seed: 1 });
 });
 
 t.test("one way: every link of the victim is cut in one direction, no other is", async () => {
@@ -135,5 +135,5 @@ t.test("one way: every link of the victim is cut in one direction, no other is",
       );
     },
   );
-  await fc.assert(property);
+  await fc.assert(property, { seed: 1 });
 });

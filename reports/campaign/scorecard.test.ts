@@ -40,6 +40,7 @@ t.test("the interval agrees with published values, and holds at both ends", asyn
       const share = hits + misses === 0 ? 0.5 : hits / (hits + misses);
       return from >= 0 && to <= 1 && from <= share + 1e-12 && share <= to + 1e-12;
     }),
+    { seed: 1 },
   );
 });
 

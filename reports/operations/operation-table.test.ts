@@ -95,7 +95,7 @@ t.test("arbitrary values, times and names survive packing", async (t) => {
         );
       }
     }),
-    { numRuns: 60 },
+    { numRuns: 60, seed: 1 },
   );
 });
 

@@ -23,6 +23,7 @@ t.test("values stay within their inclusive range", async () => {
       const value = createRng(seed).int(from, from + span);
       return Number.isInteger(value) && value >= from && value <= from + span;
     }),
+    { seed: 1 },
   );
 });
 

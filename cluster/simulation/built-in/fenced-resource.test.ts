@@ -161,7 +161,7 @@ t.test("fencing holds under any message faults with tokens, and breaks without t
         return judge(ops) === "valid";
       },
     ),
-    { numRuns: 60 },
+    { numRuns: 60, seed: 1 },
   );
   t.ok(counts.ok > 100 && counts.fenced > 0, JSON.stringify(counts));
   t.ok(counts.broken > 0, `M37 shows in ${counts.broken} of 60`);

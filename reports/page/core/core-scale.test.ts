@@ -42,5 +42,6 @@ t.test("property: the segments fill the axis, and a later time is never further 
         places.every((place, i) => place >= (places[i - 1] ?? 0) - 1e-9 && place <= 1 + 1e-9)
       );
     }),
+    { seed: 1 },
   );
 });

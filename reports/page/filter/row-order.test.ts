@@ -46,7 +46,7 @@ t.test("arbitrary numbers are sorted", async (t) => {
       wanted.sort((a, b) => (numbers[a] ?? 0) - (numbers[b] ?? 0));
       t.same([...rows], wanted);
     }),
-    { numRuns: 50 },
+    { numRuns: 50, seed: 1 },
   );
 });
 

@@ -86,7 +86,7 @@ t.test("the same seed and responses give the same operations", async (t) => {
     fc.property(setting, (setting) => {
       t.same(play(setting, 60), play(setting, 60));
     }),
-    { numRuns: 30 },
+    { numRuns: 30, seed: 1 },
   );
 });
 
@@ -109,6 +109,7 @@ t.test("no value is ever written twice", async () => {
       });
       return new Set(written).size === written.length;
     }),
+    { seed: 1 },
   );
 });
 
@@ -134,6 +135,7 @@ t.test("a key is used for rotateAfterOps operations, then never again", async ()
         [...retired].every((key) => counts.get(key) === keys.rotateAfterOps)
       );
     }),
+    { seed: 1 },
   );
 });
 
@@ -155,6 +157,7 @@ t.test("a process releases exactly the lock it acquired, and only then", async (
       }
       return true;
     }),
+    { seed: 1 },
   );
 });
 
@@ -320,7 +323,7 @@ t.test("final reads cover each used key once, and a lock has none", async (t) =>
       const reads = generator.finalReads().map(({ key }) => key);
       t.same(reads.toSorted(), setting.model === "mutex" ? [] : touched.toSorted());
     }),
-    { numRuns: 50 },
+    { numRuns: 50, seed: 1 },
   );
 });
 

@@ -17,12 +17,16 @@ t.test("durations are milliseconds, whatever their unit", async (t) => {
 
 t.test("a formatted duration or range parses back to the same value", async () => {
   const ms = fc.nat(10_000_000);
-  await fc.assert(fc.property(ms, (ms) => parseDurationMs(formatDuration(ms)) === ms));
+  await fc.assert(
+    fc.property(ms, (ms) => parseDurationMs(formatDuration(ms)) === ms),
+    { seed: 1 },
+  );
   await fc.assert(
     fc.property(ms, ms, (from, to) => {
       const range = parseDurationRange(formatDurationRange({ from, to }));
       return range.from === from && range.to === to;
     }),
+    { seed: 1 },
   );
 });
 

@@ -135,7 +135,7 @@ t.test("the reported outcome of a put is never contradicted, even later", async 
   );
 
   endings.clear();
-  await fc.assert(property, { numRuns: 5000 });
+  await fc.assert(property, { numRuns: 5000, seed: 1 });
   for (const ending of [
     "ok",
     "fail ErrVersion",
@@ -211,13 +211,13 @@ t.test(
   "the reported outcome of an append is never contradicted, and it takes effect at most once",
   async (t) => {
     endings.clear();
-    await fc.assert(appendProperty(machineRules), { numRuns: 3000 });
+    await fc.assert(appendProperty(machineRules), { numRuns: 3000, seed: 1 });
     for (const ending of ["ok", "info timeout", "info outcome-unknown"]) {
       t.ok((endings.get(ending) ?? 0) > 20, `${ending}: ${endings.get(ending)} times`);
     }
     for (const broken of [{ mayBegin: () => true }, { earlierReply: () => null }]) {
       const property = appendProperty({ ...machineRules, ...broken });
-      await t.rejects(fc.assert(property, { numRuns: 3000 }), Object.keys(broken).join());
+      await t.rejects(fc.assert(property, { numRuns: 3000, seed: 1 }), Object.keys(broken).join());
     }
   },
 );

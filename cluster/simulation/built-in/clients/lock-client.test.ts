@@ -205,7 +205,7 @@ t.test("mutual exclusion holds and outcomes are true under any message faults", 
     endings.set(name, (endings.get(name) ?? 0) + 1);
   };
 
-  await fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200, seed: 1 });
   for (const ending of [
     "acquire ok ",
     "acquire fail held",

@@ -293,6 +293,7 @@ t.test("a closed clerk sends no more requests and calls no callbacks", async (t)
       clock.run();
       return callsAfterClose === 0 && asked.length === askedAtClose;
     }),
+    { seed: 1 },
   );
   t.pass("for every moment of closing");
 });

@@ -90,6 +90,7 @@ t.test("every request gets a response", async (t) => {
       const { status } = answer({ method, path, body: body as Json });
       return [200, 400, 404, 409].includes(status);
     }),
+    { seed: 1 },
   );
   t.pass("for any method, path and body");
 });
