@@ -9,16 +9,16 @@ import {
   placesWithin,
   valuesAt,
 } from "../normalize/places.ts";
-import { isEmpty, marksOf, numberOf, textOf } from "../normalize/values.ts";
+import { isEmpty, marksOf, textOf } from "../normalize/values.ts";
 import {
-  hasGoneObject,
-  isGone,
+  goneReads,
+  isRefused,
   marksIn,
   type ObservedTrial,
   type Order,
   orderOf,
 } from "./controls.ts";
-import { type Difference, differences, growthOf } from "./differences.ts";
+import { type Difference, differences } from "./differences.ts";
 
 /** What a read shows in some snapshots. */
 type Shown = {
@@ -72,12 +72,11 @@ export function removalSuspects(order: Order, all: readonly ObservedTrial[]): Su
   const [reversed, alone, starts] = [reversedOf(order, all), plainOf(last, all), plainOf("", all)];
   const missing = [last, ""].flatMap((one) => (plainOf(one, all)[0] ? [] : { order: one }));
   return plainOf(order, all).flatMap((control) =>
-    setupValuesIn(control).flatMap(({ read, isListed, isIn }) => {
+    setupValuesIn(control).flatMap(({ read, mark, isListed, isIn }) => {
       const value: Shown = { read, isIn: (one) => one.state.has(read) && !isIn(one) };
       const isRemoved = [...reversed, ...alone].every(value.isIn) && starts.every(isIn);
       if (!isListed || !reversed[0] || !isRemoved) return [];
-      // A list may only filter by a flag that the job clears on purpose.
-      const mayBeIntended = endsWithoutEffect(reversed[0], all) && !hasGoneObject(reversed[0]);
+      const mayBeIntended = mayIntend([mark], reversed[0], all);
       return { control, value, missing, mayBeStored: value.isIn, mayBeIntended };
     }),
   );
@@ -116,8 +115,7 @@ export function otherSuspects(
           value,
           missing: missing.map((one) => ({ order: one })),
           mayBeStored: earlyTest(place, order, all),
-          // A job may act on a flag and then clear it, but it must not bring back what was deleted.
-          mayBeIntended: endsWithoutEffect(reversed, all) && !isRestored(place, reversed, all),
+          mayBeIntended: mayIntend(marksGained(place, reversed, control), reversed, all),
         };
       }),
   );
@@ -186,19 +184,38 @@ function earlyTest(
   return (one) => [textOf(place.expected), ...beforeJob].includes(textAt(one, place));
 }
 
-/** Whether an object or an item of the setup is there, although the other order has deleted it. */
-function isRestored(
-  place: Difference,
+/**
+ * If the other order has no job, it cannot show what the job is meant to do. A job may clear a flag on purpose, which may bring back
+ * a page or an item with its marks. But it must not bring back what was deleted.
+ */
+function mayIntend(
+  marksBack: readonly string[],
   reversed: ObservedTrial,
   all: readonly ObservedTrial[],
 ): boolean {
-  const isDeleted = place.path.length === 0 && isGone({ status: numberOf(place.expected) });
-  const isOfSetup = plainOf("", all).some((one) => textAt(one, place) === textOf(place.observed));
-  // An item without a mark or an id may be a new one.
-  const isKnownItem = isItem(place) && place.path.at(-1) !== "[]";
-  return (
-    isOfSetup && (isDeleted || (isKnownItem && growthOf(place) > 0 && hasGoneObject(reversed)))
-  );
+  if (!endsWithoutEffect(reversed, all)) return false;
+  const deleted = plainOf("", all).flatMap((start) => deletedMarks(reversed, start));
+  return !marksBack.some((mark) => deleted.includes(mark));
+}
+
+/**
+ * The marks of the objects that a control has deleted. A list, such as a log, may keep them, and so may the text of an error. If any
+ * other page still has them, the object is only hidden.
+ */
+function deletedMarks(control: ObservedTrial, start: ObservedTrial): string[] {
+  const isPage = (read: string) => control.reads[read]?.isOwn && !isRefused(control, read);
+  const kept = markedIn(control)
+    .filter(({ read, isListed }) => isPage(read) && !isListed)
+    .map(({ mark }) => mark);
+  return goneReads(control, start)
+    .flatMap((read) => marksIn(start, read))
+    .filter((mark) => !kept.includes(mark));
+}
+
+function marksGained(place: Location, before: ObservedTrial, after: ObservedTrial): string[] {
+  const marksAt = ({ state }: ObservedTrial) =>
+    placesWithin(state, place).flatMap(({ values }) => marksOf(values));
+  return [...new Set(marksAt(after)).difference(new Set(marksAt(before)))];
 }
 
 /** Whether the last request of a control was rejected, or shows no effect although it does on its own. It may have started no job. */

@@ -4,6 +4,7 @@
 import {
   acknowledgesAll,
   type LearnedControls,
+  needsStart,
   type ObservedTrial,
   type Order,
   orderOf,
@@ -92,6 +93,8 @@ function compareTrial(
   const [worst, ...rest] = results;
   const lacking = ordersFor(unacknowledged(trial), pair).filter((one) => !learned.orders.has(one));
   if (context === undefined) return { lacking };
+  const lacksSuccess = !acknowledgesAll(context.nearest, trial);
+  if (lacksSuccess && needsStart(context.nearest, learned)) lacking.push("");
   // No further legal state could explain a server error.
   const isError = results.filter(isOpen).every(({ code }) => code === "server-error");
   if (worst && isOpen(worst))
@@ -99,8 +102,7 @@ function compareTrial(
       ? { lacking }
       : { deviation: deviationOf(context, [worst, ...rest]) };
   // An order without controls may still show that the nearest one is not legal.
-  if (pair.kind === "race" && lacking.length > 0 && !acknowledgesAll(context.nearest, trial))
-    return { lacking };
+  if (pair.kind === "race" && lacking.length > 0 && lacksSuccess) return { lacking };
   const passed = { ...trial, order: orderOf(context.nearest), results };
   return failsAlike({ context, results }) ? { passed } : {};
 }

@@ -1,6 +1,6 @@
 import type { Anomaly } from "porcupine-ts";
 
-/** The times of an anomaly in nanoseconds, which tell `shrink` where to look for its faults. */
+/** The times of an anomaly in nanoseconds, which show `shrink` where to look for its faults. */
 export type AnomalyTimes = {
   /** When it showed. Null if it has no time. */
   readonly anomalyNs: number | null;

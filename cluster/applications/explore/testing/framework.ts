@@ -32,7 +32,7 @@ export type Feature = {
   readonly steps?: Readonly<Record<string, object>>;
   readonly thing?: Partial<Row>;
   readonly indexes?: Database["indexes"];
-  /** By step, `show`, `list` or `signUp`. */
+  /** By step, `show`, `list`, `page` or `signUp`. */
   readonly routes: Readonly<Record<string, Route>>;
   /** Each worker does this again and again, with a pause between two polls. */
   readonly poll?: (sql: Connection) => Routine<unknown>;
@@ -47,7 +47,11 @@ export type Feature = {
 };
 
 const replicas = { api: ["api-1", "api-2"], worker: ["worker-1", "worker-2"] };
-const reads = { show: `GET /things/\${create}`, list: "GET /things" };
+const reads = {
+  show: `GET /things/\${create}`,
+  list: "GET /things",
+  page: `GET /things/\${create}/page`,
+};
 const pollMs = 300;
 
 export const ok: Reply = {};
@@ -60,9 +64,14 @@ export function* show({ sql, id }: Request): Routine<Reply> {
   return { body: { ...thing, parts: parts.map(({ owner, text }) => ({ owner, text })) } };
 }
 
-function systemOf(t: Test, { steps, routes }: Feature): System {
+/** The reads that a feature serves, each with the name of its route. */
+function readsOf({ routes }: Feature): [name: string, request: string][] {
+  return Object.entries(reads).filter(([name]) => name === "show" || name in routes);
+}
+
+function systemOf(t: Test, feature: Feature): System {
   const create = { ...hasText, value: `\${body.id}` };
-  const thing = Object.entries({ create: {}, ...steps }).map(([name, keys]) => ({
+  const thing = Object.entries({ create: {}, ...feature.steps }).map(([name, keys]) => ({
     name,
     ...(name === "create" && create),
     ...(!("run" in keys) && {
@@ -73,7 +82,7 @@ function systemOf(t: Test, { steps, routes }: Feature): System {
   return documentStore(t, {
     users: { signUp: { http: "POST /users", body: { name: `\${user.name}` } } },
     journeys: { thing },
-    explore: { reads: routes["list"] ? Object.values(reads) : [reads.show] },
+    explore: { reads: readsOf(feature).map(([, request]) => request) },
     timeouts: { drain: "1s" },
   });
 }
@@ -108,7 +117,8 @@ class Server {
     };
     yield* sleep(1);
     if (onlyLogsIn) return { type: "ok", value: nameOf(user) };
-    const name = lookup ? Object.keys(reads)[Number(observes)] : onlySignsUp ? "signUp" : f;
+    const [read] = readsOf(this.#feature)[Number(observes)] ?? [];
+    const name = lookup ? read : onlySignsUp ? "signUp" : f;
     const reply = yield* this.#route(name as string, request, replica);
     const [status, body] = typeof reply === "number" ? [reply] : [200, reply.body];
     if (lookup) return { type: "ok", value: { values: { status, body } } };
