@@ -2,7 +2,7 @@
 // the other, without a fault. They show which states are legal, and which fields vary anyway and so cannot be compared. Controls
 // are equal if they have the same order and the same outcomes.
 import { plural } from "../../base/plural.ts";
-import type { ExplorationLine, PlannedPair, Trial, TrialCall } from "../lines.ts";
+import type { ExplorationLine, PlannedPair, Trial } from "../lines.ts";
 import {
   fieldOf,
   isItem,
@@ -158,24 +158,29 @@ export function ordersFor({ calls }: Pick<Trial, "calls">, { kind }: PlannedPair
 }
 
 /** One control for each state that the trial may end in. A control may also send a rejected call, if it did not succeed there either. */
-export function legalControls(trial: Trial, controlled: Controlled): ObservedTrial[] {
-  const { pair, learned } = controlled;
+export function legalControls(
+  trial: Trial,
+  { pair, plan, learned: { orders } }: Controlled,
+): ObservedTrial[] {
   const rejected = trial.calls.flatMap(({ slot, outcome }) => (outcome === "rejected" ? slot : []));
   const failsAlike = ({ calls }: Trial) =>
     calls.length === 2 &&
     calls.every(({ slot, outcome }) => outcome !== "ok" || !rejected.includes(slot));
   const own = ordersFor(trial, pair);
-  const all = [...learned.orders].flatMap(([order, [one]]) =>
+  const all = [...orders].flatMap(([order, [one]]) =>
     own.includes(order) || failsAlike(one) ? one : [],
   );
   // A control in which an acknowledged call fails would excuse its loss. But two deletions can succeed only in a race.
   const whole = all.filter((one) => acknowledgesAll(one, trial));
-  const excused = all.filter((one) => excusesSuccess(one, controlled));
+  const excused = all.filter((one) => excusesSuccess(one, { pair, plan }) || mayHaveDeleted(one));
   return [whole, excused].find(([one]) => one) ?? all;
 }
 
 /** Whether the call that failed second in this control only repeats a deletion or an idempotent write, or met a rate limit. */
-export function excusesSuccess(trial: Trial, { pair, plan, learned }: Controlled): boolean {
+export function excusesSuccess(
+  trial: Trial,
+  { pair, plan }: Pick<Controlled, "pair" | "plan">,
+): boolean {
   const [, second] = trial.calls;
   if (second === undefined) return false;
   const retried = plan.pairs.flatMap(({ kind, operations }) =>
@@ -184,37 +189,26 @@ export function excusesSuccess(trial: Trial, { pair, plan, learned }: Controlled
   const [f, other] = pair.operations;
   // Another user's call, or one for another place, is no repeat.
   const isRepeat = f === other && (pair.scenario ?? "twice") === "twice";
+  const isDeletion = second.request?.startsWith("DELETE ") === true;
   return (
     second.status === 429 ||
-    (isRepeat && (isDeletion(second) || (plan.idempotent ?? retried).includes(f))) ||
-    (isGone(second) && (isDeletion(second) || goneReads(trial, startOf(learned)).length > 0))
+    (isRepeat && (isDeletion || (plan.idempotent ?? retried).includes(f))) ||
+    (isDeletion && isGone(second))
   );
 }
 
-/** Whether `excusesSuccess` still needs the control without calls, to see whether a read has always had its 404. */
-export function needsStart(control: Trial, learned: LearnedControls): boolean {
-  const [, second] = control.calls;
-  const mayBeDeleted = isGone(second) && !isDeletion(second) && goneReads(control).length > 0;
-  return mayBeDeleted && startOf(learned) === undefined;
-}
-
-function startOf(learned: LearnedControls): ObservedTrial | undefined {
-  return usualControls(learned).find(({ calls }) => calls.length === 0);
-}
-
-function isDeletion({ request }: Pick<TrialCall, "request"> = {}): boolean {
-  return request?.startsWith("DELETE ") === true;
+/** Whether the second call of a control may have failed because the first has deleted its object. */
+export function mayHaveDeleted(control: Trial): boolean {
+  return isGone(control.calls[1]) && goneReads(control).length > 0;
 }
 
 export function isGone({ status }: { status?: number | undefined } = {}): boolean {
   return status === 404 || status === 410;
 }
 
-/** The reads of a control's own objects that have found nothing since `start`. A page that never existed shows no deletion. */
-export function goneReads({ reads }: Trial, start?: Trial): string[] {
-  return Object.keys(reads).filter(
-    (read) => reads[read]?.isOwn && isGone(reads[read]) && !isGone(start?.reads[read]),
-  );
+/** The reads of a trial's own objects that get status 404 or 410. */
+export function goneReads({ reads }: Trial): string[] {
+  return Object.keys(reads).filter((read) => reads[read]?.isOwn && isGone(reads[read]));
 }
 
 /** Whether each call that succeeded in the trial did so in the control too. */

@@ -24,7 +24,14 @@ export type Difference = Location & {
 };
 
 /** The `read` of such a difference is the name of an actor. */
-const responseSources = ["status", "rejection", "successes", "repeat", "results"] as const;
+const responseSources = [
+  "status",
+  "rejection",
+  "successes",
+  "repeat",
+  "deletion",
+  "results",
+] as const;
 type ResponseSource = (typeof responseSources)[number];
 
 export function isOfResponse({ source }: Difference): boolean {

@@ -5,7 +5,15 @@
 import { type Trial, type TrialCall, writesOf } from "../lines.ts";
 import { hasTime } from "../normalize/states.ts";
 import { phrase } from "../normalize/values.ts";
-import { acknowledgesAll, type Controlled, excusesSuccess, usualControls } from "./controls.ts";
+import {
+  acknowledgesAll,
+  type Controlled,
+  excusesSuccess,
+  mayHaveDeleted,
+  type ObservedTrial,
+  usualControls,
+} from "./controls.ts";
+import { deletedReads, startOf } from "./deletions.ts";
 import type { Difference } from "./differences.ts";
 
 /** These statuses tell a client that it has met another one. */
@@ -24,7 +32,10 @@ function doubleSuccess(trial: Trial, controlled: Controlled): Difference[] {
   const { pair, learned } = controlled;
   const serial = usualControls(learned).filter(({ calls }) => calls.length === 2);
   const isSure = trial.calls.every(({ outcome, isAmbiguous }) => outcome === "ok" && !isAmbiguous);
-  const allows = (one: Trial) => acknowledgesAll(one, trial) || excusesSuccess(one, controlled);
+  const allows = (one: ObservedTrial) =>
+    acknowledgesAll(one, trial) ||
+    excusesSuccess(one, controlled) ||
+    (mayHaveDeleted(one) && deletedReads(one, startOf(learned)).length > 0);
   const refused = serial[0]?.calls[1];
   if (!isSure || !refused || serial.some(allows)) return [];
   const read = [...new Set(pair.operations)].join(" and ");
@@ -32,7 +43,8 @@ function doubleSuccess(trial: Trial, controlled: Controlled): Difference[] {
   // Archiving a post twice may succeed twice. Two different results show that the second call was no mere repeat.
   const hasOneResult =
     new Set(trial.calls.map(({ results }) => JSON.stringify(results))).size === 1;
-  const source = trial.isRepeat && hasOneResult ? "repeat" : "successes";
+  const otherwise = serial.some(mayHaveDeleted) ? "deletion" : "successes";
+  const source = trial.isRepeat && hasOneResult ? "repeat" : otherwise;
   return [differenceOf(source, read, ".outcome", expected, observed)];
 }
 

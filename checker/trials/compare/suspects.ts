@@ -10,14 +10,8 @@ import {
   valuesAt,
 } from "../normalize/places.ts";
 import { isEmpty, marksOf, textOf } from "../normalize/values.ts";
-import {
-  goneReads,
-  isRefused,
-  marksIn,
-  type ObservedTrial,
-  type Order,
-  orderOf,
-} from "./controls.ts";
+import { marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
+import { deletedReads, isFound } from "./deletions.ts";
 import { type Difference, differences } from "./differences.ts";
 
 /** What a read shows in some snapshots. */
@@ -72,11 +66,11 @@ export function removalSuspects(order: Order, all: readonly ObservedTrial[]): Su
   const [reversed, alone, starts] = [reversedOf(order, all), plainOf(last, all), plainOf("", all)];
   const missing = [last, ""].flatMap((one) => (plainOf(one, all)[0] ? [] : { order: one }));
   return plainOf(order, all).flatMap((control) =>
-    setupValuesIn(control).flatMap(({ read, mark, isListed, isIn }) => {
+    setupValuesIn(control).flatMap(({ read, isListed, isIn }) => {
       const value: Shown = { read, isIn: (one) => one.state.has(read) && !isIn(one) };
       const isRemoved = [...reversed, ...alone].every(value.isIn) && starts.every(isIn);
       if (!isListed || !reversed[0] || !isRemoved) return [];
-      const mayBeIntended = mayIntend([mark], reversed[0], all);
+      const mayBeIntended = mayIntend(control, reversed[0], all);
       return { control, value, missing, mayBeStored: value.isIn, mayBeIntended };
     }),
   );
@@ -115,7 +109,7 @@ export function otherSuspects(
           value,
           missing: missing.map((one) => ({ order: one })),
           mayBeStored: earlyTest(place, order, all),
-          mayBeIntended: mayIntend(marksGained(place, reversed, control), reversed, all),
+          mayBeIntended: mayIntend(control, reversed, all),
         };
       }),
   );
@@ -185,37 +179,16 @@ function earlyTest(
 }
 
 /**
- * If the other order has no job, it cannot show what the job is meant to do. A job may clear a flag on purpose, which may bring back
- * a page or an item with its marks. But it must not bring back what was deleted.
+ * If the other order has no job, it cannot show what the job is meant to do. A job may act on a flag and then clear it, but it must
+ * not bring back an object that the other order has deleted.
  */
 function mayIntend(
-  marksBack: readonly string[],
+  control: ObservedTrial,
   reversed: ObservedTrial,
   all: readonly ObservedTrial[],
 ): boolean {
-  if (!endsWithoutEffect(reversed, all)) return false;
-  const deleted = plainOf("", all).flatMap((start) => deletedMarks(reversed, start));
-  return !marksBack.some((mark) => deleted.includes(mark));
-}
-
-/**
- * The marks of the objects that a control has deleted. A list, such as a log, may keep them, and so may the text of an error. If any
- * other page still has them, the object is only hidden.
- */
-function deletedMarks(control: ObservedTrial, start: ObservedTrial): string[] {
-  const isPage = (read: string) => control.reads[read]?.isOwn && !isRefused(control, read);
-  const kept = markedIn(control)
-    .filter(({ read, isListed }) => isPage(read) && !isListed)
-    .map(({ mark }) => mark);
-  return goneReads(control, start)
-    .flatMap((read) => marksIn(start, read))
-    .filter((mark) => !kept.includes(mark));
-}
-
-function marksGained(place: Location, before: ObservedTrial, after: ObservedTrial): string[] {
-  const marksAt = ({ state }: ObservedTrial) =>
-    placesWithin(state, place).flatMap(({ values }) => marksOf(values));
-  return [...new Set(marksAt(after)).difference(new Set(marksAt(before)))];
+  const deleted = deletedReads(reversed, plainOf("", all)[0]);
+  return endsWithoutEffect(reversed, all) && !deleted.some((read) => isFound(control, read));
 }
 
 /** Whether the last request of a control was rejected, or shows no effect although it does on its own. It may have started no job. */

@@ -4,12 +4,13 @@
 import {
   acknowledgesAll,
   type LearnedControls,
-  needsStart,
+  mayHaveDeleted,
   type ObservedTrial,
   type Order,
   orderOf,
   ordersFor,
 } from "../compare/controls.ts";
+import { startOf } from "../compare/deletions.ts";
 import { type Difference, damageOf } from "../compare/differences.ts";
 import { causeOf, type PlannedPair } from "../lines.ts";
 import { fieldOf } from "../normalize/places.ts";
@@ -93,16 +94,17 @@ function compareTrial(
   const [worst, ...rest] = results;
   const lacking = ordersFor(unacknowledged(trial), pair).filter((one) => !learned.orders.has(one));
   if (context === undefined) return { lacking };
-  const lacksSuccess = !acknowledgesAll(context.nearest, trial);
-  if (lacksSuccess && needsStart(context.nearest, learned)) lacking.push("");
   // No further legal state could explain a server error.
   const isError = results.filter(isOpen).every(({ code }) => code === "server-error");
-  if (worst && isOpen(worst))
-    return lacking.length > 0 && !isError
-      ? { lacking }
-      : { deviation: deviationOf(context, [worst, ...rest]) };
+  if (worst && isOpen(worst)) {
+    if (lacking.length > 0 && !isError) return { lacking };
+    // The control without calls may still show a deletion, which excuses two successes.
+    const lacksStart = mayHaveDeleted(context.nearest) && !startOf(learned);
+    return { deviation: deviationOf(context, [worst, ...rest]), lacking: lacksStart ? [""] : [] };
+  }
   // An order without controls may still show that the nearest one is not legal.
-  if (pair.kind === "race" && lacking.length > 0 && lacksSuccess) return { lacking };
+  if (pair.kind === "race" && lacking.length > 0 && !acknowledgesAll(context.nearest, trial))
+    return { lacking };
   const passed = { ...trial, order: orderOf(context.nearest), results };
   return failsAlike({ context, results }) ? { passed } : {};
 }

@@ -2,7 +2,7 @@
 import t from "tap";
 import type { Row } from "./testing/database.ts";
 import { type Feature, ok, type Request, type Route } from "./testing/framework.ts";
-import { type Job, renders, wholeRow, withEnd } from "./testing/late-features.ts";
+import { renders, wholeRow, withEnd } from "./testing/late-features.ts";
 import { run } from "./testing/run-feature.ts";
 
 function withRoutes(feature: Feature, routes: Feature["routes"]): Feature {
@@ -24,36 +24,31 @@ function listOf(filter: Partial<Row>): Route {
 }
 
 t.test("a job may clear a flag that only hides an object", async (t) => {
-  const jobs: Job[] = [() => ({ count: 0 }), (_, text) => ({ count: 0, names: [text] })];
+  const closed = pageUnless(({ state }) => state === "closed");
+  const flagged = pageUnless(({ count }) => count === 1);
   const pages = {
-    "a page never exists": pageUnless(() => true),
-    "a page stays closed": pageUnless(({ state }) => state === "closed"),
-    "the flag hides a page": pageUnless(({ count }) => count === 1),
+    "a page never exists": { page: pageUnless(() => true) },
+    "a page stays closed": { page: closed },
+    "the only page stays closed": { show: closed },
+    "the flag hides a page": { page: flagged },
   };
 
-  for (const [name, page] of Object.entries(pages))
-    for (const job of jobs) {
-      const flags = withEnd(renders(job, ["render"]), () => ({ state: "closed", count: 1 }));
-      const feature = withRoutes(flags, { page, list: listOf({ count: 0 }) });
-      t.equal(run(t, feature, "render+end").verdict, "unknown", name);
-    }
+  for (const [name, routes] of Object.entries(pages)) {
+    const clears = renders((_, text) => ({ count: 0, names: [text] }), ["render"]);
+    const flags = withEnd(clears, () => ({ state: "closed", count: 1 }));
+    const feature = withRoutes(flags, { ...routes, list: listOf({ count: 0 }) });
+    t.equal(run(t, feature, "render+end").verdict, "unknown", name);
+  }
 });
 
-t.test("a deleted object must not come back", async (t) => {
+t.test("a deleted object must not come back, although a log still lists it", async (t) => {
   const deletes = withEnd(renders(wholeRow, ["render"]), () => ({ state: "deleted" }));
-  const show = pageUnless(({ state }) => state === "deleted");
-  const unlists = withEnd(
-    renders(() => ({ count: 0 }), ["render"]),
-    () => ({ state: "deleted", count: 1 }),
-  );
-  const features = {
-    "although a log still lists it": withRoutes(deletes, { show, page: listOf({}) }),
-    "even only in a list": withRoutes(unlists, { show, list: listOf({ count: 0 }) }),
-  };
-  const results = [{ scenarios: ["end ran after the response to render"] }];
+  const routes = { show: pageUnless(({ state }) => state === "deleted"), page: listOf({}) };
 
-  for (const [name, feature] of Object.entries(features))
-    t.match(run(t, feature, "render+end"), { verdict: "invalid", results }, name);
+  t.match(run(t, withRoutes(deletes, routes), "render+end"), {
+    verdict: "invalid",
+    results: [{ scenarios: ["end ran after the response to render"] }],
+  });
 });
 
 t.test("only a deletion excuses two successes if the second usually gets 404", async (t) => {
@@ -63,13 +58,16 @@ t.test("only a deletion excuses two successes if the second usually gets 404", a
     return (yield* sql.update("things", { id }, () => ({ count: 1 }))) && ok;
   }
   const feature = { steps: { take: {}, claim: {} }, routes: { take, claim: take } };
-  const verdictOf = (routes: Feature["routes"], pair: string) =>
-    run(t, withRoutes(feature, routes), pair).verdict;
-  const deleted = { show: pageUnless(({ count }) => count === 1) };
-  const absent = { page: pageUnless(() => true) };
+  const explore = (routes: Feature["routes"], pair = "take+claim") =>
+    run(t, withRoutes(feature, routes), pair);
+  const [untaken, absent] = [pageUnless(({ count }) => count === 1), pageUnless(() => true)];
+  const unclear = { verdict: "unknown", results: [{ code: "unclear-state" }] };
 
-  t.equal(verdictOf(deleted, "take+take"), "valid");
-  t.equal(verdictOf(deleted, "take+claim"), "valid");
-  t.equal(verdictOf(absent, "take+take"), "unknown");
-  t.equal(verdictOf(absent, "take+claim"), "invalid");
+  t.equal(explore({}).verdict, "invalid", "no read gets 404");
+  t.equal(explore({ show: untaken }).verdict, "valid");
+  t.equal(explore({ show: untaken }, "take+take").verdict, "valid");
+  t.match(explore({ page: untaken }), unclear, "a page is only hidden");
+  t.match(explore({ page: absent }), unclear, "a page never exists");
+  t.match(explore({ show: absent, list: listOf({ count: 0 }) }), unclear, "a draft has no page");
+  t.equal(explore({ page: absent }, "take+take").verdict, "unknown");
 });
