@@ -222,3 +222,7 @@ export function isRefused({ reads }: ObservedTrial, read: string): boolean {
   const { isError, status = 200 } = reads[read] ?? {};
   return isError === true || status >= 400;
 }
+
+export function isFound(trial: ObservedTrial, read: string): boolean {
+  return trial.state.has(read) && !isRefused(trial, read);
+}

@@ -4,7 +4,7 @@ import { isInList, placesWithin } from "../normalize/places.ts";
 import { marksOf } from "../normalize/values.ts";
 import {
   goneReads,
-  isRefused,
+  isFound,
   type LearnedControls,
   marksIn,
   type ObservedTrial,
@@ -16,17 +16,18 @@ export function startOf(learned: LearnedControls): ObservedTrial | undefined {
   return usualControls(learned).find(({ calls }) => calls.length === 0);
 }
 
-/** The reads of the objects that `start` has and that a control has deleted. An object is only hidden if other pages keep its marks. */
+/**
+ * The reads of the objects that `start` has and that a control has deleted. An object may only be hidden if another page keeps one of
+ * its marks. Without marks, it may be the same object as on any page that remains.
+ */
 export function deletedReads(control: ObservedTrial, start: ObservedTrial | undefined): string[] {
   if (start === undefined) return [];
   const kept = marksOnPages(control);
-  const isHidden = (read: string) =>
-    kept.length > 0 && marksIn(start, read).every((mark) => kept.includes(mark));
-  return goneReads(control).filter((read) => isFound(start, read) && !isHidden(read));
-}
-
-export function isFound(trial: ObservedTrial, read: string): boolean {
-  return trial.state.has(read) && !isRefused(trial, read);
+  const mayBeHidden = (read: string) => {
+    const marks = marksIn(start, read);
+    return kept.some((mark) => marks.length === 0 || marks.includes(mark));
+  };
+  return goneReads(control).filter((read) => isFound(start, read) && !mayBeHidden(read));
 }
 
 /** Without the marks in lists, because a log or a trash keeps those of a deleted object. */

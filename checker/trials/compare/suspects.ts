@@ -10,8 +10,8 @@ import {
   valuesAt,
 } from "../normalize/places.ts";
 import { isEmpty, marksOf, textOf } from "../normalize/values.ts";
-import { marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
-import { deletedReads, isFound } from "./deletions.ts";
+import { isFound, marksIn, type ObservedTrial, type Order, orderOf } from "./controls.ts";
+import { deletedReads } from "./deletions.ts";
 import { type Difference, differences } from "./differences.ts";
 
 /** What a read shows in some snapshots. */
@@ -180,7 +180,7 @@ function earlyTest(
 
 /**
  * If the other order has no job, it cannot show what the job is meant to do. A job may act on a flag and then clear it, but it must
- * not bring back an object that the other order has deleted.
+ * not bring back an object that the other order has deleted, unless the last request also spares that object after the job.
  */
 function mayIntend(
   control: ObservedTrial,
@@ -188,7 +188,10 @@ function mayIntend(
   all: readonly ObservedTrial[],
 ): boolean {
   const deleted = deletedReads(reversed, plainOf("", all)[0]);
-  return endsWithoutEffect(reversed, all) && !deleted.some((read) => isFound(control, read));
+  const waiting = waitingOf(orderOf(control), all).filter(succeeded);
+  const isBack = (read: string) =>
+    isFound(control, read) && !waiting.some((one) => isFound(one, read));
+  return endsWithoutEffect(reversed, all) && !deleted.some(isBack);
 }
 
 /** Whether the last request of a control was rejected, or shows no effect although it does on its own. It may have started no job. */
@@ -225,6 +228,11 @@ export function succeeded({ calls }: ObservedTrial): boolean {
 /** The controls of an order that succeeded, and had no wait and no extra read. */
 export function plainOf(order: Order, all: readonly ObservedTrial[]): ObservedTrial[] {
   return all.filter((one) => isPlain(one, order) && succeeded(one));
+}
+
+/** The controls of an order that waited for the background work before their last request. */
+export function waitingOf(order: Order, all: readonly ObservedTrial[]): ObservedTrial[] {
+  return all.filter((one) => orderOf(one) === order && one.schedule?.isAfterWork);
 }
 
 /** The plain controls of the other order. There, the last request may rule out the first, as a deletion does. */

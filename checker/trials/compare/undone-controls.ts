@@ -20,6 +20,7 @@ import {
   setupValuesIn,
   succeeded,
   uniqueSuspects,
+  waitingOf,
 } from "./suspects.ts";
 
 export type SortedControls = {
@@ -217,7 +218,7 @@ function waitsIn(
   all: readonly ObservedTrial[],
   suspects: readonly Omit<Suspicion, "lack">[],
 ) {
-  const waited = all.filter((one) => orderOf(one) === order && one.schedule?.isAfterWork);
+  const waited = waitingOf(order, all);
   const waiting = waited.filter(({ calls }) => calls.every(({ outcome }) => outcome !== "error"));
   // The wait is long, and a value in an early snapshot may only be late.
   const isDue = !waiting[0] && suspects.some(({ control }) => control.isSettled);

@@ -130,7 +130,9 @@ function has({ results }: Deviation, wanted: string): boolean {
 }
 
 function succeedsTwice({ differences }: Deviation): boolean {
-  return differences.some(({ source }) => source === "successes" || source === "repeat");
+  return differences.some(({ source = "" }) =>
+    ["successes", "repeat", "deletion"].includes(source),
+  );
 }
 
 /** Whether the call is an HTTP request, whose target is a path. */

@@ -14,7 +14,7 @@ const bySource: Partial<Record<NonNullable<Difference["source"]>, string>> = {
   errorIf: "If that error is harmless, as in the record of a failed job, exclude it from `errorIf`",
   retry: "A lock may expire later. If so, raise `timeouts.recovery`",
   deletion:
-    "If the first request deletes the object, add a read that finds it only until then, or accept this result",
+    "Accept this result if both requests only delete the object. Otherwise only one should have succeeded",
   rows: "If a field only orders the items, add it to `explore.ignore`",
   time: "If the time only says when to try again, add it to `explore.ignore`",
   move: "The data is in neither its old nor its new place. If the new one is no mere log, make its read `required`",

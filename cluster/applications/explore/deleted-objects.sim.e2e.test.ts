@@ -9,10 +9,12 @@ function withRoutes(feature: Feature, routes: Feature["routes"]): Feature {
   return { ...feature, routes: { ...feature.routes, ...routes } };
 }
 
-function pageUnless(isHidden: (row: Row) => boolean): Route {
+const titleOf = ({ text }: Row): object => ({ text });
+
+function pageUnless(isHidden: (row: Row) => boolean, bodyOf = titleOf): Route {
   return function* ({ sql, id }) {
     const [row] = yield* sql.select("things", { id });
-    return row && !isHidden(row) ? { body: { text: row.text } } : 404;
+    return row && !isHidden(row) ? { body: bodyOf(row) } : 404;
   };
 }
 
@@ -31,6 +33,9 @@ t.test("a job may clear a flag that only hides an object", async (t) => {
     "a page stays closed": { page: closed },
     "the only page stays closed": { show: closed },
     "the flag hides a page": { page: flagged },
+    "closing discards only a thing without a result": {
+      show: pageUnless(({ state, names }) => state === "closed" && !names[0]),
+    },
   };
 
   for (const [name, routes] of Object.entries(pages)) {
@@ -61,12 +66,20 @@ t.test("only a deletion excuses two successes if the second usually gets 404", a
   const explore = (routes: Feature["routes"], pair = "take+claim") =>
     run(t, withRoutes(feature, routes), pair);
   const [untaken, absent] = [pageUnless(({ count }) => count === 1), pageUnless(() => true)];
+  const withOwner = {
+    show: pageUnless(() => false),
+    page: pageUnless(
+      ({ count }) => count === 1,
+      ({ text, owner }) => ({ text, owner }),
+    ),
+  };
   const unclear = { verdict: "unknown", results: [{ code: "unclear-state" }] };
 
   t.equal(explore({}).verdict, "invalid", "no read gets 404");
   t.equal(explore({ show: untaken }).verdict, "valid");
   t.equal(explore({ show: untaken }, "take+take").verdict, "valid");
   t.match(explore({ page: untaken }), unclear, "a page is only hidden");
+  t.match(explore(withOwner), unclear, "a hidden page has a further unique value");
   t.match(explore({ page: absent }), unclear, "a page never exists");
   t.match(explore({ show: absent, list: listOf({ count: 0 }) }), unclear, "a draft has no page");
   t.equal(explore({ page: absent }, "take+take").verdict, "unknown");
