@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { parse, stringify } from "yaml";
 import type { RunResult } from "../../../reports/result.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { startCli } from "../../tools/testing/cli.ts";
@@ -15,7 +16,7 @@ const needs = await requireDockerAnd("mmdebstrap", "micromamba");
 /** A workload for each built-in system and for `packages`, with its fault besides clock skew. */
 const cases = {
   "kvsrv-unreliable": "pause, nodes: random",
-  quickstart: "power-loss, nodes: random",
+  "raft-kv.yaml": "power-loss, nodes: random",
   "primary-backup": "kill, nodes: leader",
   "two-phase-commit": "slow-links, nodes: all, latency: 20ms",
   znodes: "partition, shape: halves",
@@ -23,12 +24,18 @@ const cases = {
   "etcd.yaml": "kill, nodes: random",
 };
 
+const quickstart = parse(readFileSync(join(projectRoot, "workloads/quickstart.yaml"), "utf8"));
+
+/** Under power loss, the quickstart's own load is more than a small machine can serve. */
+const lightQuickstart = stringify({ ...quickstart, nodes: 3, rate: "40/s" });
+
 t.test("on a slim base with Node.js 26 and an entrypoint", needs, async (t) => {
   const base = await ensureSlimBase(t.testdir());
 
   for (const [name, fault] of Object.entries(cases)) {
     await t.test(`${name} is valid under clock skew and ${fault}`, async (t) => {
       const folder = t.testdir({
+        "raft-kv.yaml": lightQuickstart,
         "etcd.yaml": `extends: ${join(projectRoot, "workloads/systems/etcd/system.yaml")}
 image: { packages: [etcd-server] }`,
         "faults.yaml": `quiet: { first: 1s, last: 3s }
@@ -37,7 +44,8 @@ faults:
   - { fault: clock, nodes: random, offset: 30s..90s, rate: 1.5..2, every: 4s, for: 3s }
   - { fault: ${fault}, every: 5s, for: 2s }`,
       });
-      const run = ["run", name, "--base", base, "--nemesis", "faults.yaml", "--duration", "15s"];
+      // In 15 s, a slow machine can miss the workloads' minimum of acknowledged writes.
+      const run = ["run", name, "--base", base, "--nemesis", "faults.yaml", "--duration", "40s"];
 
       const result = await runUntilVerified<RunResult>(async () => {
         const out = mkdtempSync(join(folder, "run-"));
