@@ -1,6 +1,5 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import t, { type Test } from "tap";
 import { durationIn } from "../../workloads/src/yaml/units.ts";
 import { ClusterError } from "../interfaces/errors.ts";
@@ -23,12 +22,14 @@ function explored(status: "held" | "broken", interrupted = false) {
 }
 
 t.test("all boots of one system share the budget", async (t) => {
+  let nowMs = 0;
+  t.capture(performance, "now", () => nowMs);
   const budgets: number[] = [];
   const flags = { driver: "auto", budget: "1s" };
   const paths = testsOf(t, "a", "a", "a", "b");
   const { verdict, tests } = await runSavedTests(paths, flags, async (_, { duration }) => {
     budgets.push(Number(durationIn(duration)));
-    await sleep([50, 1000][budgets.length - 1] ?? 0);
+    nowMs += [50, 950][budgets.length - 1] ?? 0;
     return explored("held");
   });
   t.same(
@@ -36,10 +37,7 @@ t.test("all boots of one system share the budget", async (t) => {
     ["vacuous", "valid", "valid", "vacuous", "valid"],
   );
   t.match(tests[2]?.summary, "the budget ended first");
-  t.same(
-    budgets.map((one) => one === budgets[0]),
-    [true, false, true],
-  );
+  t.same(budgets, [1000, 950, 1000]);
 });
 
 t.test("an interruption keeps the results of the finished tests", async (t) => {
