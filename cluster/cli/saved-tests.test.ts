@@ -26,15 +26,15 @@ t.test("all boots of one system share the budget", async (t) => {
   t.capture(performance, "now", () => nowMs);
   const budgets: number[] = [];
   const flags = { driver: "auto", budget: "1s" };
-  const paths = testsOf(t, "a", "a", "a", "b");
+  const paths = testsOf(t, "a", "a", "a", "b", "b");
   const { verdict, tests } = await runSavedTests(paths, flags, async (_, { duration }) => {
     budgets.push(Number(durationIn(duration)));
-    nowMs += [50, 950][budgets.length - 1] ?? 0;
+    nowMs += [50, 950, 1001][budgets.length - 1] ?? 0;
     return explored("held");
   });
   t.same(
     [verdict, ...tests.map((one) => one.verdict)],
-    ["vacuous", "valid", "valid", "vacuous", "valid"],
+    ["vacuous", "valid", "valid", "vacuous", "valid", "vacuous"],
   );
   t.match(tests[2]?.summary, "the budget ended first");
   t.same(budgets, [1000, 950, 1000]);
